@@ -121,6 +121,7 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-archive</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -23,6 +23,7 @@
     <module>archive</module>
     <module>gateway</module>
     <module>mirror</module>
+    <module>mqtt</module>
     <module>http</module>
     <module>node</module>
   </modules>

@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mqtt</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus-simpleclient</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

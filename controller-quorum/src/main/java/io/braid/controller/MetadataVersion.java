@@ -64,6 +64,9 @@ public final class MetadataVersion {
     /** From this level on, heartbeats carry link reports, with which a leader that has lost its followers finds a successor. */
     public static final short LINK_REPORTS = 17;
 
+    /** From this level on, brokers serve MQTT, and store its sessions. */
+    public static final short MQTT = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

@@ -153,6 +153,7 @@ public final class BraidNode implements AutoCloseable {
         if (broker != null) {
             line.append(" inter-broker=").append(format(broker.replicationAddress()));
             broker.streamAddress().ifPresent(address -> line.append(" stream=").append(format(address)));
+            broker.mqttAddress().ifPresent(address -> line.append(" mqtt=").append(format(address)));
         }
         return line.append(" admin=")
                 .append(format(admin.localAddress()))
@@ -168,6 +169,10 @@ public final class BraidNode implements AutoCloseable {
     /** Returns the address of each client listener. */
     public List<InetSocketAddress> kafkaAddresses() {
         return broker == null ? List.of() : broker.addresses();
+    }
+
+    public Optional<InetSocketAddress> mqttAddress() {
+        return broker == null ? Optional.empty() : broker.mqttAddress();
     }
 
     public InetSocketAddress adminAddress() {

@@ -181,6 +181,10 @@ final class BrokerRole implements AutoCloseable {
         return components.listeners().streamAddress();
     }
 
+    Optional<InetSocketAddress> mqttAddress() {
+        return components.listeners().mqttAddress();
+    }
+
     /** Returns the address of each client listener, in configuration order. */
     List<InetSocketAddress> addresses() {
         return components.listeners().addresses();
@@ -194,6 +198,7 @@ final class BrokerRole implements AutoCloseable {
     /** Hands over leadership, sends pending responses, and closes the logs cleanly. */
     @Override
     public void close() {
+        components.listeners().drainMqtt();
         if (session != null && session.brokerEpoch() >= 0) {
             try {
                 List<Integer> led = ledWithOthers();

@@ -8,6 +8,7 @@ import io.braid.broker.authentication.Passwords;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.Listener;
+import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.StreamKeys;
@@ -68,10 +69,12 @@ final class ClientListeners implements Component {
     private final List<ProtocolServer> servers = new ArrayList<>();
     private final RegistryTunnel registry = new RegistryTunnel();
     private final Optional<StreamListener> streams;
+    private final Optional<MqttListener> mqtt;
     private Optional<HttpInterface> http = Optional.empty();
 
     // Null until the listeners are bound.
     private Gateway gateway;
+    private InternalRequests requests;
     private DataService records;
     private SharedReader reader;
     private StreamWriting writing;
@@ -95,6 +98,7 @@ final class ClientListeners implements Component {
         connections.quota().admit(data.quotas()::admits);
         this.streams =
                 node.values().get(StreamKeys.LISTENER).map(address -> new StreamListener(node, descriptors.budget()));
+        this.mqtt = node.values().get(MqttKeys.LISTENER).map(address -> new MqttListener(node, descriptors.budget()));
     }
 
     @Override
@@ -128,7 +132,7 @@ final class ClientListeners implements Component {
     void bind(HandlerTable table, List<ReservedPort> ports, NodeSecurity security, EventLoopGroup group)
             throws IOException {
         gateway = createGateway(table, security);
-        InternalRequests requests = new InternalRequests(gateway);
+        requests = new InternalRequests(gateway);
         records = new DirectData(
                 node.id(),
                 node.metadata()::image,
@@ -241,8 +245,16 @@ final class ClientListeners implements Component {
         return connections;
     }
 
-    /** Opens the REST API, once the listeners are bound. */
+    /** Opens the REST API and MQTT, once the listeners are bound. */
     HttpApi openHttp(NodeSecurity security) throws IOException {
+        if (mqtt.isPresent()) {
+            mqtt.get()
+                    .open(
+                            mqtt.get().services(records, writing.writer(), reader, requests),
+                            security.mqtt(),
+                            passwords,
+                            data.quotas());
+        }
         http = Optional.of(
                 HttpInterface.open(node, data.stored()::stored, passwords, gateway, records, reader, writing));
         registry.open(http.get().admin()::serve);
@@ -256,12 +268,22 @@ final class ClientListeners implements Component {
         return streams.map(StreamListener::address);
     }
 
+    Optional<InetSocketAddress> mqttAddress() {
+        return mqtt.map(MqttListener::address);
+    }
+
+    /** Ends the MQTT connections while this broker can still store their sessions. */
+    void drainMqtt() {
+        mqtt.ifPresent(MqttListener::drain);
+    }
+
     List<InetSocketAddress> addresses() {
         return servers.stream().map(ProtocolServer::localAddress).toList();
     }
 
     @Override
     public void close() {
+        mqtt.ifPresent(MqttListener::close);
         http.ifPresent(open -> open.dispatcher().close());
         servers.forEach(ProtocolServer::close);
         if (gateway != null) {

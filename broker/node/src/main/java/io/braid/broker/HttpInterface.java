@@ -178,7 +178,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
     }
 
     /** Requires authentication for HTTP if the Kafka protocol requires it. */
-    private static HttpAuthenticator login(NodeConfig config, Passwords passwords) {
+    static HttpAuthenticator login(NodeConfig config, Passwords passwords) {
         boolean secured = AccessConfig.of(config.values()).enabled();
         boolean openToOthers = false;
         for (Listener listener : config.listeners().clients()) {

@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
+import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.StreamKeys;
@@ -64,6 +65,7 @@ final class ListenerPorts implements AutoCloseable {
             }
             reserveOne(NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
             config.get(StreamKeys.LISTENER).ifPresent(address -> reserveOne(StreamKeys.LISTENER, address));
+            config.get(MqttKeys.LISTENER).ifPresent(address -> reserveOne(MqttKeys.LISTENER, address));
         }
         if (config.node().isController()) {
             reserveOne(NodeKeys.CONTROLLER_LISTENER, listeners.controller());
@@ -122,6 +124,7 @@ final class ListenerPorts implements AutoCloseable {
                             .collect(Collectors.joining(",")));
             addFree(options, NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
             config.get(StreamKeys.LISTENER).ifPresent(address -> addFree(options, StreamKeys.LISTENER, address));
+            config.get(MqttKeys.LISTENER).ifPresent(address -> addFree(options, MqttKeys.LISTENER, address));
         }
         addFree(options, NodeKeys.CONTROLLER_LISTENER, listeners.controller());
         addFree(options, NodeKeys.ADMIN_LISTENER, listeners.admin());

@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
  * @param clients the settings for each entry of {@code listeners}, in order
  * @param admin the settings for {@code admin.listener}
  * @param streams the settings for {@code stream.listener}
+ * @param mqtt the settings for {@code mqtt.listener}
  * @param users the users to create in a cluster that has none
  */
 record NodeSecurity(
@@ -37,6 +38,7 @@ record NodeSecurity(
         List<ListenerSecurity> clients,
         ListenerSecurity admin,
         ListenerSecurity streams,
+        ListenerSecurity mqtt,
         MetricsLogin metrics,
         InitialUsers users) {
 
@@ -74,11 +76,14 @@ record NodeSecurity(
         }
         Optional<ListenerConfig> streams = ListenerConfig.ofStreams(config.values())
                 .filter(any -> config.node().isBroker());
+        Optional<ListenerConfig> mqtt = ListenerConfig.ofMqtt(config.values())
+                .filter(any -> config.node().isBroker());
         return new NodeSecurity(
                 ClusterTls.of(config, files),
                 clients,
                 of(ListenerConfig.ofAdmin(config.values()), files),
                 streams.isPresent() ? of(streams.get(), files) : ListenerSecurity.NONE,
+                mqtt.isPresent() ? of(mqtt.get(), files) : ListenerSecurity.NONE,
                 MetricsLogin.read(
                         config.get(NodeKeys.METRICS_PASSWORD_FILE),
                         new CrossSiteCheck(HttpInterface.names(config))::hostRejection,

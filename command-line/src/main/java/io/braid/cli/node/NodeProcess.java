@@ -5,6 +5,7 @@ import io.braid.broker.StartChecks;
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ConfigProblem;
+import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
 import io.braid.broker.config.NodeKeys;
@@ -70,6 +71,7 @@ public record NodeProcess(Console console, NodeLauncher launcher) {
             show(NodeKeys.INTER_BROKER_LISTENER, List.of(addresses.interBroker()));
             show(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, List.of(addresses.interBrokerAdvertised()));
             config.values().get(StreamKeys.LISTENER).ifPresent(address -> show(StreamKeys.LISTENER, List.of(address)));
+            config.values().get(MqttKeys.LISTENER).ifPresent(address -> show(MqttKeys.LISTENER, List.of(address)));
         }
         if (config.node().isController()) {
             show(NodeKeys.CONTROLLER_LISTENER, List.of(addresses.controller()));

@@ -98,7 +98,7 @@ final class KeyListRead extends LeaderRounds<KeyList> {
             if (end != null && Arrays.compareUnsigned(KeyTerms.of(one.key()), end) >= 0) {
                 break; // Another leader may have any key from the end on.
             }
-            if (one.latest().value() != null && !add(one)) {
+            if ((one.latest().value() != null || query.withTombstones()) && !add(one)) {
                 from = KeyTerms.after(keys.get(keys.size() - 1).key());
                 return new Done();
             }

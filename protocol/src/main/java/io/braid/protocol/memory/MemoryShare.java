@@ -44,6 +44,8 @@ public enum MemoryShare {
     HTTP_BODIES(POOLED, "HTTP bodies", percent(10).atLeastMib(32)),
     LIVE_STREAMS(
             POOLED, "Requests and readers of the stream listener", percent(40).atLeastMib(32)),
+    MQTT_CLIENTS(
+            POOLED, "Connections and messages of the MQTT listener", percent(40).atLeastMib(32)),
     METADATA(POOLED, "Metadata", percent(45)),
     TOPIC_CACHE(POOLED, "Cached topics, as part of the metadata", fraction(1, 10)),
     SCHEMAS(POOLED, "Schemas, as part of the metadata", percent(MemoryShare.SCHEMAS_PERCENT)),

@@ -24,7 +24,7 @@ public final class SharedBudget {
     public static final SharedBudget UNLIMITED = new SharedBudget("", Long.MAX_VALUE, false);
 
     /** The user of all connections that have not authenticated yet. */
-    static final Principal UNAUTHENTICATED = new Principal("Connection", "unauthenticated");
+    public static final Principal UNAUTHENTICATED = new Principal("Connection", "unauthenticated");
 
     private static final int MIN_USERS_KEPT = 256;
 

@@ -62,7 +62,7 @@ public record CommandId(long producerId, int digest) {
     }
 
     /** The finalizer of MurmurHash3. Stored ids depend on it. */
-    private static long mix(long value) {
+    public static long mix(long value) {
         long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
         mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return mixed ^ (mixed >>> 33);

@@ -110,7 +110,8 @@ record KafkaSettings(Map<String, String> texts, List<String> dropped) {
                         node.get(NodeKeys.LISTENERS).stream().map(Listener::name),
                         node.controllerListenerName().stream(),
                         Stream.of(ListenerConfig.ADMIN),
-                        node.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM))
+                        node.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
+                        node.get(MqttKeys.LISTENER).stream().map(address -> ListenerConfig.MQTT))
                 .flatMap(names -> names)
                 .toList();
         Predicate<String> configures = name -> key.startsWith(ListenerConfig.prefixFor(name));

@@ -23,6 +23,9 @@ public final class ListenerConfig {
     /** The name of {@code stream.listener} in per-listener keys. */
     static final String STREAM = "STREAM";
 
+    /** The name of {@code mqtt.listener} in per-listener keys. */
+    static final String MQTT = "MQTT";
+
     private final ConfigValues values;
     private final Listener listener;
     private final SecurityProtocol protocol;
@@ -61,11 +64,19 @@ public final class ListenerConfig {
 
     /** Returns the settings of {@code stream.listener}, if it is set. It is configured under the listener name STREAM. */
     public static Optional<ListenerConfig> ofStreams(ConfigValues values) {
-        return values.get(StreamKeys.LISTENER)
-                .map(address -> new ListenerConfig(
-                        values,
-                        new Listener(STREAM, address),
-                        values.get(ListenerKeys.PROTOCOLS).getOrDefault(STREAM, SecurityProtocol.PLAINTEXT)));
+        return values.get(StreamKeys.LISTENER).map(address -> named(values, STREAM, address));
+    }
+
+    /** Returns the settings of {@code mqtt.listener}, if it is set. It is configured under the listener name MQTT. */
+    public static Optional<ListenerConfig> ofMqtt(ConfigValues values) {
+        return values.get(MqttKeys.LISTENER).map(address -> named(values, MQTT, address));
+    }
+
+    private static ListenerConfig named(ConfigValues values, String name, HostPort address) {
+        return new ListenerConfig(
+                values,
+                new Listener(name, address),
+                values.get(ListenerKeys.PROTOCOLS).getOrDefault(name, SecurityProtocol.PLAINTEXT));
     }
 
     public boolean isForStreams() {
@@ -107,6 +118,7 @@ public final class ListenerConfig {
                                 || (name.startsWith(PREFIX)
                                         && !name.startsWith(PREFIX + "admin.")
                                         && (!name.startsWith(prefixFor(STREAM)) || isForClients(values, STREAM))
+                                        && (!name.startsWith(prefixFor(MQTT)) || isForClients(values, MQTT))
                                         && !name.endsWith("." + ListenerKeys.GATEWAY)
                                         && !name.endsWith("." + ListenerKeys.DIRECT)));
     }

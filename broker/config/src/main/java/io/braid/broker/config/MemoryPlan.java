@@ -27,7 +27,8 @@ public record MemoryPlan(ConfigValues values, long heapBytes, long directBytes) 
             Map.entry(MemoryShare.COORDINATORS, CoordinatorKeys.STATE_MAX_HEAP_PERCENT),
             Map.entry(MemoryShare.STORED_COORDINATORS, CoordinatorKeys.LOAD_MAX_HEAP_PERCENT),
             Map.entry(MemoryShare.UNSENT_RESPONSES, MemoryKeys.RESPONSE_BUFFER_PERCENT),
-            Map.entry(MemoryShare.LIVE_STREAMS, StreamKeys.MEMORY_PERCENT));
+            Map.entry(MemoryShare.LIVE_STREAMS, StreamKeys.MEMORY_PERCENT),
+            Map.entry(MemoryShare.MQTT_CLIENTS, MqttKeys.MEMORY_PERCENT));
 
     private static final Map<MemoryShare, ConfigKey<Long>> BYTE_KEYS = Map.of(
             MemoryShare.TOPIC_CACHE, MemoryKeys.TOPIC_CACHE_BYTES,

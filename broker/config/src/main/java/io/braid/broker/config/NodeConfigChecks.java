@@ -92,9 +92,13 @@ final class NodeConfigChecks {
                     ListenerKeys.PROTOCOLS,
                     "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
-        ListenerConfig.ofStreams(values).ifPresent(this::streams);
+        ListenerConfig.ofStreams(values).ifPresent(listener -> withoutSasl(StreamKeys.LISTENER, listener));
+        ListenerConfig.ofMqtt(values).ifPresent(listener -> withoutSasl(MqttKeys.LISTENER, listener));
+        boolean mqtt = values.get(MqttKeys.LISTENER).isPresent();
         for (ConfigKey<?> key : List.of(StreamKeys.TOKEN_KEYS_FILE, StreamKeys.ALLOWED_ORIGINS)) {
-            if (values.get(StreamKeys.LISTENER).isEmpty() && !values.text(key).isEmpty()) {
+            if (values.get(StreamKeys.LISTENER).isEmpty()
+                    && !values.text(key).isEmpty()
+                    && !(mqtt && key.equals(StreamKeys.TOKEN_KEYS_FILE))) {
                 reject(key, "applies only to stream.listener, which is not set; set it too");
             }
         }
@@ -102,7 +106,8 @@ final class NodeConfigChecks {
                         clients.stream().map(Listener::name),
                         values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES).stream(),
                         Stream.of(ListenerConfig.ADMIN),
-                        values.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM))
+                        values.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
+                        values.get(MqttKeys.LISTENER).stream().map(address -> ListenerConfig.MQTT))
                 .flatMap(names -> names)
                 .map(ListenerConfig::prefixFor)
                 .toList();
@@ -115,13 +120,14 @@ final class NodeConfigChecks {
         });
     }
 
-    private void streams(ListenerConfig listener) {
-        if (!listener.isForStreams()) {
-            reject(StreamKeys.LISTENER, "uses the listener name STREAM; rename the listener of that name in listeners");
+    private void withoutSasl(ConfigKey<?> key, ListenerConfig listener) {
+        String name = listener.listener().name();
+        if (ListenerConfig.isForClients(values, name)) {
+            reject(key, "uses the listener name " + name + "; rename the listener of that name in listeners");
         } else if (listener.hasSasl()) {
             reject(
                     ListenerKeys.PROTOCOLS,
-                    "maps STREAM to " + listener.protocol() + ", but stream.listener supports only PLAINTEXT or SSL");
+                    "maps " + name + " to " + listener.protocol() + ", but " + key + " supports only PLAINTEXT or SSL");
         }
     }
 
@@ -170,6 +176,7 @@ final class NodeConfigChecks {
             addresses.clients().forEach(l -> distinct(users, NodeKeys.LISTENERS, l.address(), ""));
             distinct(users, NodeKeys.INTER_BROKER_LISTENER, addresses.interBroker(), "");
             values.get(StreamKeys.LISTENER).ifPresent(address -> distinct(users, StreamKeys.LISTENER, address, ""));
+            values.get(MqttKeys.LISTENER).ifPresent(address -> distinct(users, MqttKeys.LISTENER, address, ""));
         }
         if (roles.contains(Role.CONTROLLER)) {
             distinct(users, NodeKeys.CONTROLLER_LISTENER, addresses.controller(), "");

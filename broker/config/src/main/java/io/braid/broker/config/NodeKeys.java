@@ -408,6 +408,7 @@ public final class NodeKeys {
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
                     declaredIn(DelegationTokenKeys.class)),
             section("Live streams", "See [live streams](../guides/live-streams.md).", declaredIn(StreamKeys.class)),
+            section("MQTT", "See [MQTT](../guides/mqtt.md).", declaredIn(MqttKeys.class)),
             section("TLS between nodes", "", declaredIn(TlsKeys.class)),
             section(
                     "Kafka's listeners between nodes",

@@ -21,7 +21,7 @@ public final class StreamKeys {
     public static final ConfigKey<String> TOKEN_KEYS_FILE = key(
             "stream.token.keys.file",
             ConfigType.text(),
-            "A file with the keys that sign tokens, which the broker reloads when it changes. If it is set, stream.listener serves no anonymous client.");
+            "A file with the keys that sign tokens, which the broker reloads when it changes. If it is set, stream.listener serves no anonymous client. mqtt.listener accepts the same tokens.");
     public static final ConfigKey<Integer> MEMORY_PERCENT = key(
             "stream.memory.percent",
             ConfigType.integer(1, 60).in("% of the heap"),
@@ -50,7 +50,7 @@ public final class StreamKeys {
     private StreamKeys() {}
 
     /** Returns an origin as browsers send it: in lower case, and without a default port or a final slash. */
-    private static String origin(String text) {
+    static String origin(String text) {
         String origin = text.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
         ConfigType.require(origin.matches("\\*|[a-z][a-z0-9+.-]*://([a-z0-9_.-]+|\\[[0-9a-f:]+])(:[0-9]{1,5})?"));
         return origin.replaceFirst("^(http://.*):80$", "$1").replaceFirst("^(https://.*):443$", "$1");

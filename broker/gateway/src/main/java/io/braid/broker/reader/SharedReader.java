@@ -1,6 +1,7 @@
 package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.Futures;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;
 import io.braid.protocol.limit.ConcurrencyLimiter;
@@ -14,10 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +46,8 @@ public final class SharedReader implements AutoCloseable {
 
     private static final long MAX_QUEUED_BYTES = 32 << 20;
 
-    private static final InetSocketAddress ANY_HOST =
+    /** The address of a caller that stands for a user on all hosts. */
+    public static final InetSocketAddress ANY_HOST =
             new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("0.0.0.0"), 0);
 
     private final ReaderServices services;
@@ -71,6 +76,22 @@ public final class SharedReader implements AutoCloseable {
             Caller caller, EventExecutor loop, TopicImage topic, int partition, Position from, int maxBytes) {
         return new DirectReads(this, caller, loop, topic)
                 .read(partition, from, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS, 0);
+    }
+
+    /** Returns the last stable offset of each partition. Retries through leader changes. */
+    public CompletableFuture<Map<Integer, Position>> ends(Caller caller, EventExecutor loop, TopicImage topic) {
+        Map<Integer, Position> ends = new TreeMap<>();
+        IntStream.range(0, topic.partitionCount()).forEach(partition -> ends.put(partition, Position.at(LATEST)));
+        Consumer<Page> found = page -> ends.put(page.partition(), page.nextPosition());
+        return new DirectReads(this, caller, loop, topic)
+                .fetch(ends, 1)
+                .thenAccept(round -> round.pages().forEach(found))
+                .thenCompose(first -> Futures.all(List.copyOf(ends.keySet()).stream()
+                        .filter(partition -> ends.get(partition).offset() == LATEST)
+                        .map(partition -> read(caller, loop, topic, partition, Position.at(LATEST), 1)
+                                .thenAccept(found))
+                        .toList()))
+                .thenApply(all -> ends);
     }
 
     /**
@@ -143,7 +164,8 @@ public final class SharedReader implements AutoCloseable {
         return queues;
     }
 
-    static void post(Executor thread, Runnable task) {
+    /** Runs a task on a thread, unless the node has stopped that thread. */
+    public static void post(Executor thread, Runnable task) {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException e) {

@@ -132,7 +132,14 @@ public final class SharedWriter {
 
     /** Like the overload with a reader, but a failed read yields a {@link KeyReadException}. */
     public CompletableFuture<KeysAppended> append(Sender from, List<KeyWrite> keys, Optional<CommandId> id) {
-        return append(from, keys, id, new LatestReads(data, from)::read);
+        return append(from, keys, id, new KeyReads(data, from)::read);
+    }
+
+    /**
+     * Stores records unless their partition already knows the id. Must be called on the sender's loop. The append shares no batch.
+     */
+    public CompletableFuture<WriteResult> appendOnce(Sender from, Append append, CommandId id) {
+        return append(from, append, id, OptionalInt.empty());
     }
 
     /** Asks a partition for a command; see {@link CommandSearch}. */

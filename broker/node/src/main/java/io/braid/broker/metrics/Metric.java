@@ -616,6 +616,45 @@ public enum Metric {
             "responses",
             "The number of responses to well-formed requests on stream.listener.",
             "status"),
+    MQTT_CONNECTIONS(
+            "braid.mqtt.connections", Kind.LEVEL, "connections", "The number of open connections to mqtt.listener."),
+    MQTT_SUBSCRIPTIONS(
+            "braid.mqtt.subscriptions",
+            Kind.LEVEL,
+            "subscriptions",
+            "The number of subscriptions of this broker's MQTT connections."),
+    MQTT_SESSIONS(
+            "braid.mqtt.sessions",
+            Kind.LEVEL,
+            "sessions",
+            "The number of MQTT sessions in the entire cluster, connected or not. Each broker counts them every 30 s to 10 min."),
+    MQTT_MEMORY_USED(
+            "braid.mqtt.memory.used.bytes",
+            Kind.LEVEL,
+            "bytes",
+            "The memory of the connections, subscriptions and messages of mqtt.listener."),
+    MQTT_MEMORY_LIMIT(
+            "braid.mqtt.memory.limit.bytes",
+            Kind.LEVEL,
+            "bytes",
+            "The memory limit from mqtt.memory.percent, or 0 if mqtt.listener is off."),
+    MQTT_MESSAGES(
+            "braid.mqtt.messages",
+            Kind.COUNTER,
+            "messages",
+            "The number of MQTT messages that were stored, rejected, sent to a subscriber, or dropped for one because they had expired, were deleted or were too large.",
+            "result"),
+    MQTT_OVERTAKEN(
+            "braid.mqtt.overtaken",
+            Kind.COUNTER,
+            "reads",
+            "The number of times that retention had deleted records after the position of an MQTT session. They may have had its messages."),
+    MQTT_WILLS("braid.mqtt.wills", Kind.COUNTER, "messages", "The number of wills that this broker has published."),
+    MQTT_CLIENTS_REJECTED(
+            "braid.mqtt.clients.rejected",
+            Kind.COUNTER,
+            "connections",
+            "The number of MQTT connections that the broker has rejected, or closed because of an error."),
 
     GROUPS(
             "braid.groups",

@@ -46,6 +46,10 @@ class MetricsPageTest {
             Principal.ANONYMOUS);
 
     private static void useEverything(NodeMetrics metrics) {
+        metrics.bind(Metric.MQTT_MESSAGES, () -> 0, "stored");
+        metrics.bind(Metric.MQTT_OVERTAKEN, () -> 0);
+        metrics.bind(Metric.MQTT_WILLS, () -> 0);
+        metrics.bind(Metric.MQTT_CLIENTS_REJECTED, () -> 0);
         metrics.queues()
                 .onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE)), false));
         metrics.archive().watchRequests(StoreOperation.PUT, () -> 1, () -> 1, () -> 1, () -> 1);

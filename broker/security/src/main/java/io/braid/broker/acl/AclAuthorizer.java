@@ -2,6 +2,7 @@ package io.braid.broker.acl;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.image.Acls;
 import io.braid.image.ResourceName;
 import io.braid.protocol.Principal;
@@ -38,11 +39,32 @@ final class AclAuthorizer implements Authorizer {
     @Override
     public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
         String principal = caller.principal().toString();
+        if (type == ResourceType.TOPIC && MqttTopicNames.isState(name)) {
+            return superUsers.contains(principal)
+                    || caller.principal().equals(Principal.MQTT_NODE)
+                    || allowsMqttState(caller, operation, name);
+        }
         return superUsers.contains(principal)
                 || (type == ResourceType.TRANSACTIONAL_ID
                         && caller.principal().equals(Principal.APPENDING_NODE)
                         && CommandId.isCommand(name))
                 || allows(acls.get().decide(principal, address(caller), operation, type, name));
+    }
+
+    /** These topics have the data of other topics, and wills that act for other users. They are never open by default. */
+    private boolean allowsMqttState(Caller caller, AclOperation operation, String topic) {
+        return operation != AclOperation.WRITE
+                && acls.get()
+                                .decide(
+                                        caller.principal().toString(),
+                                        address(caller),
+                                        operation,
+                                        ResourceType.TOPIC,
+                                        topic)
+                        == Acls.Verdict.ALLOWED
+                && MqttTopicNames.sourceOfRetained(topic)
+                        .map(source -> allowsOnTopic(caller, operation, source))
+                        .orElse(true);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.braid.broker.archive.erasure;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
@@ -63,7 +64,7 @@ record NewErasure(
     private static final long MAX_WITHIN_MS = Duration.ofDays(3650).toMillis();
 
     /**
-     * The erasure of the request's scope, or of one of its restored copies.
+     * The erasure of the request's scope, of one of its restored copies, or of their retained MQTT messages.
      *
      * @param records the number of offsets in the affected partitions, or -1
      */
@@ -100,6 +101,13 @@ record NewErasure(
         for (TopicScope copy : RestoredCopies.of(request.scope(), image)) {
             requireErasable(copy, image);
             copies.add(plan(copy, keys, hashes, searchEndMs));
+        }
+        for (Plan source : Stream.concat(Stream.of(own), copies.stream()).toList()) {
+            TopicScope scope = source.erasure().scope();
+            TopicScope retained = new TopicScope(MqttTopicNames.retained(scope.name()), scope.prefixed());
+            if (!scope.contains(retained) && !image.topicsAfter(retained, "").isEmpty()) {
+                copies.add(plan(retained, keys, hashes, searchEndMs));
+            }
         }
 
         List<Long> copyIds = copies.stream().map(copy -> copy.erasure().id()).toList();
@@ -179,7 +187,8 @@ record NewErasure(
                         keys.all(),
                         searchEndMs - node.metadata().runtime().monotonicMs());
         Optional<Tombstones> tombstones = topics.stream()
-                .filter(any -> request.tombstones())
+                .filter(topic -> request.tombstones()
+                        && (scope.equals(request.scope()) || !MqttTopicNames.isState(topic.name())))
                 .findFirst()
                 .map(topic ->
                         new Tombstones(requireWritable(topic), keys.likelyStored(matches.matched(), matches.exact())));

@@ -3,6 +3,8 @@ package io.braid.broker.writer;
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
 import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReader;
 import io.braid.protocol.keys.KeyResult;
@@ -13,11 +15,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads the keys that an atomic append checks, with the sender's permissions. Runs on the sender's loop. */
-record LatestReads(DataService data, Sender from) implements KeyReader.Transport {
+/** Reads and lists keys with the sender's permissions. Runs on the sender's loop. */
+public record KeyReads(DataService data, Sender from) implements KeyReader.Transport {
     private static final long TIMEOUT_MS = 5_000;
 
-    CompletableFuture<KeyResult> read(KeyQuery query) {
+    public CompletableFuture<KeyList> list(KeyListQuery query) {
+        return KeyReader.list(query, this, TIMEOUT_MS, false);
+    }
+
+    public CompletableFuture<KeyResult> read(KeyQuery query) {
         return KeyReader.read(query, this, TIMEOUT_MS, false);
     }
 

@@ -1,0 +1,26 @@
+package io.braid.broker.config;
+
+import java.util.Optional;
+
+/** The names of the topics in which brokers keep the state of MQTT. */
+public final class MqttTopicNames {
+    public static final String SESSIONS = "__mqtt_sessions";
+
+    private static final String RETAINED = "__mqtt_retained.";
+
+    private MqttTopicNames() {}
+
+    /** Returns the topic with the retained messages of another. */
+    public static String retained(String topic) {
+        return RETAINED + topic;
+    }
+
+    /** Reverses {@link #retained}, or returns empty for any other topic. */
+    public static Optional<String> sourceOfRetained(String topic) {
+        return topic.startsWith(RETAINED) ? Optional.of(topic.substring(RETAINED.length())) : Optional.empty();
+    }
+
+    public static boolean isState(String topic) {
+        return topic.equals(SESSIONS) || topic.startsWith(RETAINED);
+    }
+}

@@ -1,0 +1,239 @@
+package io.braid.broker.mqtt;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Subscription;
+import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.Record;
+
+/** Follows one topic for the connections of one user on one event loop, and offers each record to the matching feeds. Owned by that loop. */
+@SuppressWarnings("FutureReturnValueIgnored") // each failure closes the hub or fails its waiters
+final class Hub {
+    private static final long WAIT_MS = 60_000;
+    private static final long SYNC_TIMEOUT_MS = 30_000;
+
+    private record Barrier(Map<Integer, Position> ends, CompletableFuture<Void> reached, long deadlineMs) {}
+
+    final Caller user;
+    TopicImage topic;
+
+    private final Worker worker;
+    private final FilterTrie<Feed.Interest> interests = new FilterTrie<>();
+    private final Set<Feed> feeds = new LinkedHashSet<>();
+    private final List<Feed.Interest> matches = new ArrayList<>();
+    private final ArrayDeque<Barrier> barriers = new ArrayDeque<>();
+
+    /** The position in each partition below which all records have been offered. Empty until the first sync. */
+    private Position[] positions = {};
+
+    private Subscription records;
+
+    /** The callers of {@link #sync} who need the next lookup, or null. */
+    private CompletableFuture<Void> waiting;
+
+    private boolean lookingUp;
+    private boolean closed;
+
+    Hub(Worker worker, Caller user, TopicImage topic) {
+        this.worker = worker;
+        this.user = user;
+        this.topic = topic;
+    }
+
+    int partitionCount() {
+        return positions.length;
+    }
+
+    Position position(int partition) {
+        return positions[partition];
+    }
+
+    long[] offsets() {
+        return Stream.of(positions).mapToLong(Position::offset).toArray();
+    }
+
+    void add(Feed feed) {
+        feeds.add(feed);
+    }
+
+    void remove(Feed feed) {
+        feeds.remove(feed);
+    }
+
+    void add(Feed.Interest interest) {
+        interests.add(interest.filter, interest);
+    }
+
+    void remove(Feed.Interest interest) {
+        interests.remove(interest.filter, interest);
+    }
+
+    /** Completes once the hub has passed every record that was committed before the call. Concurrent calls share a lookup. */
+    CompletableFuture<Void> sync() {
+        if (waiting == null) {
+            waiting = new CompletableFuture<>();
+            worker.post(this::lookUp);
+        }
+        return waiting;
+    }
+
+    private void lookUp() {
+        if (lookingUp || waiting == null) {
+            return;
+        }
+        CompletableFuture<Void> reached = waiting;
+        waiting = null;
+        lookingUp = true;
+        Worker.attempt(() -> worker.services.reader().ends(user, worker.loop, refresh()))
+                .thenAccept(ends -> {
+                    requireOpen();
+                    if (records == null) {
+                        follow(ends);
+                    }
+                    barriers.add(new Barrier(ends, reached, worker.runtime.monotonicMs() + SYNC_TIMEOUT_MS));
+                    passBarriers();
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        reached.completeExceptionally(failure);
+                    }
+                    lookingUp = false;
+                    worker.post(this::lookUp);
+                });
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw Reason.BUSY.because("the broker has stopped reading topic " + topic.name() + "; reconnect");
+        }
+    }
+
+    /** Adopts added partitions, which start at offset 0. */
+    private TopicImage refresh() {
+        requireOpen();
+        topic = worker.image()
+                .topic(topic.id())
+                .orElseThrow(() -> Reason.BUSY.because("topic " + topic.name() + " was deleted"));
+        if (topic.partitionCount() > MqttTopics.MAX_PARTITIONS || topic.isView()) {
+            throw Reason.NOT_ACCEPTED.because("subscribers need a topic with at most " + MqttTopics.MAX_PARTITIONS
+                    + " partitions that is not a view, unlike " + topic.name());
+        }
+        if (records != null && topic.partitionCount() > positions.length) {
+            Map<Integer, Position> from = new TreeMap<>();
+            for (int partition = 0; partition < topic.partitionCount(); partition++) {
+                from.put(partition, partition < positions.length ? positions[partition] : Position.at(0));
+            }
+            follow(from);
+        }
+        return topic;
+    }
+
+    private void follow(Map<Integer, Position> from) {
+        Subscription old = records;
+        records = worker.services.reader().subscribe(user, worker.loop, topic, from, Optional.empty());
+        positions = new TreeMap<>(from).values().toArray(Position[]::new);
+        if (old != null) {
+            old.close();
+        }
+        read(records);
+    }
+
+    private void read(Subscription source) {
+        source.next(WAIT_MS).thenAccept(page -> page.ifPresent(this::onPage)).whenComplete((done, failure) -> {
+            if (source == records && !closed) {
+                if (failure == null) {
+                    read(source);
+                } else {
+                    close(Rejection.of(failure));
+                }
+            }
+        });
+    }
+
+    private void onPage(Page page) {
+        if (page.truncated()) {
+            throw Reason.BUSY.because("the log of topic " + topic.name() + " has lost records; reconnect");
+        }
+        int epoch = page.nextPosition().epoch();
+        for (Record record : page.records()) {
+            String name = interests.isEmpty() ? null : nameOf(record.key());
+            if (name != null) {
+                interests.match(name, matches);
+            }
+            if (!matches.isEmpty()) {
+                Message message = Message.of(topic, page.partition(), epoch, name, record);
+                matches.forEach(interest -> interest.collect(message));
+                matches.forEach(interest -> interest.feed.offerLive());
+                matches.clear();
+            }
+        }
+        countLosses(page);
+        positions[page.partition()] = page.nextPosition();
+        passBarriers();
+    }
+
+    void countLosses(Page page) {
+        worker.counters.dropped.add(page.oversized().size());
+        worker.counters.overtaken.add(page.overtaken() ? 1 : 0);
+    }
+
+    /** Returns the name that a key stands for, or null. Whoever may write only this topic cannot reach the names of another. */
+    String nameOf(ByteBuffer key) {
+        String name = Message.nameOf(key);
+        return name != null && worker.server.routes.topicOf(name).equals(topic.name()) ? name : null;
+    }
+
+    private void passBarriers() {
+        while (!barriers.isEmpty()
+                && barriers.peek().ends().entrySet().stream()
+                        .allMatch(end -> positions[end.getKey()].offset()
+                                >= end.getValue().offset())) {
+            barriers.remove().reached().complete(null);
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Runs once per second, and returns whether the hub is closed. */
+    boolean closeIfIdle() {
+        try {
+            if (feeds.isEmpty() && barriers.isEmpty() && waiting == null && !lookingUp) {
+                throw Reason.BUSY.because("the topic has no subscribers");
+            }
+            refresh();
+            while (!barriers.isEmpty() && barriers.peek().deadlineMs() < worker.runtime.monotonicMs()) {
+                barriers.remove()
+                        .reached()
+                        .completeExceptionally(Reason.BUSY.because("topic " + topic.name() + " is unavailable"));
+            }
+        } catch (RuntimeException e) {
+            close(Rejection.of(e));
+        }
+        return closed;
+    }
+
+    private void close(Rejection cause) {
+        closed = true;
+        if (records != null) {
+            records.close();
+        }
+        List.copyOf(feeds).forEach(feed -> feed.connection.close(cause));
+        while (!barriers.isEmpty()) {
+            barriers.remove().reached().completeExceptionally(cause);
+        }
+    }
+}

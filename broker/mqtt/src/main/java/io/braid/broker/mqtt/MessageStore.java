@@ -1,0 +1,204 @@
+package io.braid.broker.mqtt;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.access.Identity;
+import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.SchemaValidation;
+import io.braid.broker.config.TopicSettings;
+import io.braid.broker.data.Sender;
+import io.braid.broker.data.WriteResult;
+import io.braid.broker.writer.Append;
+import io.braid.broker.writer.SharedWriter;
+import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.records.CommandId;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/** Appends messages, and maintains the retained ones. Owned by its worker's loop. */
+final class MessageStore {
+    /** A record for a topic, and whether it is also retained. */
+    record Entry(SimpleRecord record, boolean retain) {}
+
+    private final Worker worker;
+
+    MessageStore(Worker worker) {
+        this.worker = worker;
+    }
+
+    TopicImage topicOf(String name) {
+        String topic = worker.server.routes.topicOf(name);
+        if (topic.isEmpty()) {
+            throw Reason.INVALID_NAME.because("no topic accepts '" + name + "'; see mqtt.routes");
+        }
+        return worker.topic(topic);
+    }
+
+    /** Returns an id for a pair of numbers. It ignores the content, whose timestamp differs in a repeated message. */
+    static CommandId id(long first, long second) {
+        return CommandId.of(CommandId.mix(CommandId.mix(first) + second), 1);
+    }
+
+    /**
+     * Stores entries in one partition, in order. The sender must be authorized for the topic.
+     *
+     * @param id makes a repeated call do nothing
+     */
+    CompletableFuture<Void> store(
+            Sender from, TopicImage topic, int partition, List<Entry> entries, Optional<CommandId> id) {
+        List<SimpleRecord> records = new ArrayList<>(entries.size());
+        boolean retains = false;
+        for (Entry entry : entries) {
+            records.add(entry.record());
+            retains |= entry.retain();
+        }
+        Append append = Append.of(topic, partition, records);
+        if (!retains) {
+            return append(from, append, id);
+        }
+        // A subscription that starts between the two appends still receives the message if the retained copy is first.
+        return mayReject(topic, records)
+                ? append(from, append, id).thenCompose(stored -> retain(topic, entries, id))
+                : retain(topic, entries, id).thenCompose(retained -> append(from, append, id));
+    }
+
+    private boolean mayReject(TopicImage topic, List<SimpleRecord> records) {
+        TopicSettings settings = worker.settings(topic);
+        return !topic.isWritable()
+                || settings.keySchema().validation() != SchemaValidation.NONE
+                || settings.valueSchema().validation() != SchemaValidation.NONE
+                || DefaultRecordBatch.sizeInBytes(records) > settings.maxMessageBytes();
+    }
+
+    private CompletableFuture<Void> retain(TopicImage topic, List<Entry> entries, Optional<CommandId> id) {
+        TopicImage retained = worker.topic(MqttTopicNames.retained(topic.name()));
+        Map<Integer, List<SimpleRecord>> byPartition = new TreeMap<>();
+        for (Entry entry : entries) {
+            if (entry.retain()) {
+                byPartition
+                        .computeIfAbsent(
+                                retained.keyPlacement()
+                                        .partitionOf(
+                                                Utils.toArray(entry.record().key())),
+                                any -> new ArrayList<>())
+                        .add(retainedCopy(entry.record(), topic));
+            }
+        }
+        return CompletableFuture.allOf(byPartition.entrySet().stream()
+                .map(part -> append(
+                        worker.sender(Access.NODE),
+                        Append.of(retained, part.getKey(), part.getValue()),
+                        id.map(CommandId::next)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static SimpleRecord retainedCopy(SimpleRecord record, TopicImage topic) {
+        if (!record.value().hasRemaining()) {
+            return new SimpleRecord(record.timestamp(), record.key(), null);
+        }
+        Header[] headers = Arrays.copyOf(record.headers(), record.headers().length + 1);
+        headers[headers.length - 1] =
+                MessageHeaders.text(MessageHeaders.TOPIC_ID, topic.id().toString());
+        return new SimpleRecord(record.timestamp(), record.key(), record.value(), headers);
+    }
+
+    /** Returns whether a retained message was published to this incarnation of its topic. */
+    static boolean belongsTo(TopicImage topic, List<Header> headers) {
+        return headers.stream()
+                .filter(header -> header.key().equals(MessageHeaders.TOPIC_ID) && header.value() != null)
+                .map(header -> Utils.utf8(header.value()))
+                .anyMatch(id -> id.equals(topic.id().toString())
+                        || id.equals(topic.sourceId().toString()));
+    }
+
+    private CompletableFuture<Void> append(Sender from, Append append, Optional<CommandId> id) {
+        SharedWriter writer = worker.services.writer();
+        return (id.isPresent() ? writer.appendOnce(from, append, id.get()) : writer.append(from, append))
+                .thenAccept(MessageStore::check);
+    }
+
+    private static void check(WriteResult result) {
+        if (result.error() != Errors.NONE) {
+            throw Rejection.of(result.error(), result.message());
+        } else if (result.stream().isPresent()) {
+            throw Reason.NOT_ACCEPTED.because("the topic is a stream that is closed or has expired");
+        }
+    }
+
+    /** Fails if a device may not add a retained message with this name. */
+    CompletableFuture<Void> checkRetainedLimit(Access device, TopicImage topic, String name) {
+        Optional<String> prefix = device.prefixAround(name);
+        if (prefix.isEmpty()) {
+            return Worker.done();
+        }
+        String retained = MqttTopicNames.retained(topic.name());
+        int limit = worker.server.values.get(MqttKeys.DEVICE_MAX_RETAINED);
+        return worker.inTurn(
+                        device,
+                        () -> worker.keys(Access.NODE)
+                                .read(KeyQuery.latest(retained, List.of(Utils.utf8(name))))
+                                .thenCompose(found ->
+                                        found.page().records().stream().anyMatch(record -> record.value() != null)
+                                                ? CompletableFuture.completedFuture(false)
+                                                : worker.hasKeys(retained, prefix.get(), limit)))
+                .thenAccept(full -> {
+                    if (full) {
+                        throw Reason.QUOTA_EXCEEDED.because(device.owner() + " has " + limit
+                                + " retained messages; delete some, or raise " + MqttKeys.DEVICE_MAX_RETAINED);
+                    }
+                });
+    }
+
+    /** Stores a will at most once. Fails only if a retry can help. */
+    CompletableFuture<Void> publish(Will will) {
+        return Worker.attempt(() -> {
+                    TopicImage topic = topicOf(will.name());
+                    Principal user = new Principal(will.userType(), will.user());
+                    InetAddress host =
+                            NetUtil.createInetAddressFromIpAddressString(NetUtil.bytesToIpAddress(will.host()));
+                    Caller caller = Access.ofUser(Identity.permanent(user), new InetSocketAddress(host, 0))
+                            .authorize(worker.services.authorizer(), AclOperation.WRITE, topic);
+                    byte[] key = Utils.utf8(will.name());
+                    SimpleRecord record = new SimpleRecord(
+                            worker.runtime.wallMs(),
+                            key,
+                            will.payload(),
+                            will.headers().stream()
+                                    .map(header -> new RecordHeader(header.name(), header.value()))
+                                    .toArray(Header[]::new));
+                    return store(
+                            worker.sender(caller),
+                            topic,
+                            topic.keyPlacement().partitionOf(key),
+                            List.of(new Entry(record, will.retain())),
+                            Optional.of(id(will.id(), 0)));
+                })
+                .thenRun(worker.counters.wills::increment)
+                .exceptionally(failure -> {
+                    Rejection cause = Rejection.of(failure);
+                    if (cause.isTemporary()) {
+                        throw cause;
+                    }
+                    worker.counters.rejected.increment();
+                    worker.server.warn("will of " + will.user(), cause);
+                    return null;
+                });
+    }
+}

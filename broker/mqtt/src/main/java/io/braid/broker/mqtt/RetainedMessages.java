@@ -1,0 +1,106 @@
+package io.braid.broker.mqtt;
+
+import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.writer.KeyReads;
+import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyListPosition;
+import io.braid.protocol.keys.KeyListQuery;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyRecord;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.utils.Utils;
+
+/** Reads the retained messages of one subscription in one topic, a page at a time. Owned by the connection's event loop. */
+final class RetainedMessages {
+    private static final int PAGE_KEYS = 200;
+    private static final int PAGE_BYTES = 64 << 10;
+
+    final Feed.Interest interest;
+    private final Connection connection;
+    private final Worker worker;
+    private final Hub hub;
+
+    /** The parts of the filter that remain to be read. */
+    private Optional<String> exactName;
+
+    private Optional<String> prefix;
+    private Optional<KeyListPosition> after = Optional.empty();
+    private boolean reading;
+
+    RetainedMessages(Feed.Interest interest) {
+        this.interest = interest;
+        this.connection = interest.feed.connection;
+        this.worker = connection.worker;
+        this.hub = interest.feed.hub;
+        this.exactName = interest.filter.exactName();
+        this.prefix = interest.filter.prefix();
+    }
+
+    boolean isFinished() {
+        return exactName.isEmpty() && prefix.isEmpty();
+    }
+
+    void read() {
+        if (reading) {
+            return;
+        }
+        reading = true;
+        var unused = worker.inTurn(connection.access, this::step).whenComplete((progress, failure) -> {
+            if (failure != null) {
+                connection.close(Rejection.of(failure));
+            }
+            reading = false;
+            connection.subscriptions.onRead(failure == null && progress);
+        });
+    }
+
+    private CompletableFuture<Boolean> step() {
+        TopicImage retained = worker.topic(MqttTopicNames.retained(hub.topic.name()));
+        KeyReads keys = worker.keys(Access.NODE);
+        if (exactName.isPresent()) {
+            byte[] key = Utils.utf8(exactName.get());
+            return keys.read(KeyQuery.latest(retained.name(), List.of(key))).thenApply(result -> {
+                boolean queued = result.page().records().stream().allMatch(record -> offer(retained, key, record));
+                exactName = exactName.filter(any -> !queued);
+                return queued;
+            });
+        }
+        return keys.list(new KeyListQuery(
+                        retained.name(), Worker.listable(prefix.orElseThrow()), after, PAGE_KEYS, true, PAGE_BYTES))
+                .thenApply(page -> {
+                    int count = 0;
+                    while (count < page.keys().size()
+                            && offer(
+                                    retained,
+                                    page.keys().get(count).key(),
+                                    page.keys().get(count).latest())) {
+                        count++;
+                    }
+                    if (count == 0 && !page.keys().isEmpty()) {
+                        return false;
+                    }
+                    after = page.nextAfter(count);
+                    prefix = prefix.filter(any -> after.isPresent());
+                    return true;
+                });
+    }
+
+    /** Returns false if the outbox has no room for the message. */
+    private boolean offer(TopicImage retained, byte[] key, KeyRecord record) {
+        String name = hub.nameOf(ByteBuffer.wrap(key));
+        if (name == null
+                || record.value() == null
+                || !interest.filter.matches(name)
+                || !interest.feed.interests.contains(interest)
+                || !connection.access.coversName(name)
+                || !MessageStore.belongsTo(hub.topic, record.headers())) {
+            return true;
+        }
+        Delivery delivery = new Delivery(Message.of(retained, name, record)).matching(interest.options);
+        delivery.retain = true;
+        return (interest.options.noLocal() && delivery.message.isFrom(connection)) || connection.outbox.offer(delivery);
+    }
+}
