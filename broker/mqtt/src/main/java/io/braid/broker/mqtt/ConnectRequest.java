@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Utils;
 
 /** A validated CONNECT, with the values that the broker grants. Immutable. */
 final class ConnectRequest {
@@ -105,6 +106,7 @@ final class ConnectRequest {
                 access.address().getAddress().getAddress(),
                 Packets.number(payload.willProperties(), MqttProperties.WILL_DELAY_INTERVAL, 0),
                 payload.willTopic(),
+                topic.keyPlacement().partitionOf(Utils.utf8(payload.willTopic())),
                 payload.willMessageInBytes(),
                 header.isWillRetain(),
                 Stream.of(willHeaders)

@@ -6,7 +6,6 @@ import io.braid.protocol.network.SharedBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
@@ -39,10 +38,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The time for a client to read its last packet. Closing a socket with unread input could discard that packet. */
     private static final long LINGER_MS = 1_000;
 
-    /** The connection stops reading while this much input waits, or this many replies wait for a full socket. */
+    /** The connection stops reading while this much input waits. */
     private static final int MAX_WAITING_BYTES = 1 << 20;
 
-    private static final int MAX_BLOCKED_PACKETS = 1_000;
     private static final int TLS_BYTES = 3 << 10;
     private static final int PACKET_BYTES = 300;
 
@@ -53,6 +51,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     final Worker worker;
     final Lease lease;
+    final Output output;
     private final Channel channel;
     private final ArrayDeque<MqttMessage> waiting = new ArrayDeque<>(1);
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -75,15 +74,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether a packet is being processed, for which the next must wait. */
     private boolean busy;
 
+    /** Whether the session may have messages for its client, which a mere publisher never has. */
+    private boolean receives;
+
     private boolean inputEnded;
     private boolean rejected;
     private boolean finishing;
     private boolean awake;
+    private boolean reading = true;
     private long decodedPackets;
     private long heardPackets;
-    private int blockedPackets;
     private long waitingBytes;
-    private long unsentBytes;
     private long silenceLimitMs = CONNECT_TIMEOUT_MS;
     private long heardMs;
 
@@ -91,6 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.worker = worker;
         this.channel = channel;
         this.lease = new Lease(worker.services.memory());
+        this.output = new Output(channel, lease);
     }
 
     @Override
@@ -195,8 +197,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void regulateInput() {
-        boolean reads = inputEnded || (!isBackedUp() && blockedPackets < MAX_BLOCKED_PACKETS);
-        if (channel.config().isAutoRead() != reads) {
+        boolean reads = inputEnded || (!isBackedUp() && !output.isBlocked());
+        if (reading != reads) {
+            reading = reads;
             channel.config().setAutoRead(reads);
         }
     }
@@ -217,7 +220,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 case PUBREL -> publisher.onRelease(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
                 case PUBACK, PUBREC, PUBCOMP ->
                     outbox.onReply(type, (MqttMessageIdVariableHeader) packet.variableHeader());
-                case SUBSCRIBE -> await(subscriptions.subscribe((MqttSubscribeMessage) packet));
+                case SUBSCRIBE -> {
+                    receives = true;
+                    await(subscriptions.subscribe((MqttSubscribeMessage) packet));
+                }
                 case UNSUBSCRIBE -> await(subscriptions.unsubscribe((MqttUnsubscribeMessage) packet));
                 case PINGREQ -> send(MqttMessage.PINGRESP);
                 case DISCONNECT -> onDisconnect(packet);
@@ -272,6 +278,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .thenRun(() -> {
                     publisher = new Publisher(this, session.state());
                     accepted = true;
+                    receives = session.isResumed();
                     silenceLimitMs = 1_500L * request.keepAliveSeconds;
                     heardMs = worker.runtime.monotonicMs();
                     send(request.connAck(session.isResumed()));
@@ -320,17 +327,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Writes a packet, which leaves with the others of this pass of the loop. */
     void send(MqttMessage packet) {
-        if (rejected || !channel.isActive()) {
-            ReferenceCountUtil.release(packet);
-        } else {
-            channel.write(packet, channel.voidPromise());
-            onWritten();
+        if (!rejected) {
+            output.write(packet);
+            wake();
         }
     }
 
-    void onWritten() {
-        blockedPackets += channel.isWritable() ? 0 : 1;
-        wake();
+    void reply(MqttMessageType type, int packetId) {
+        if (!rejected) {
+            Packets.writeReply(output.buffer(Integer.BYTES), type, packetId);
+            wake();
+        }
+    }
+
+    /** Writes a message during {@link #run}. Returns false if it is too large for the client. */
+    boolean send(Delivery delivery, long nowMs) {
+        return packets.writePublish(output.buffer(delivery.message.heapBytes()), delivery, nowMs);
     }
 
     /** Continues all work of this connection after the current pass of the loop. */
@@ -345,29 +357,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         awake = false;
         try {
             advance();
-            if (accepted && !inputEnded) {
+            if (receives && accepted && !inputEnded) {
                 outbox.transmit();
                 subscriptions.read();
             }
         } catch (RuntimeException e) {
             fail(Rejection.of(e));
         }
-        channel.flush();
-        measureOutput();
-    }
-
-    private void measureOutput() {
-        ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
-        long bytes = output == null ? 0 : output.totalPendingWriteBytes();
-        lease.add(bytes - unsentBytes);
-        unsentBytes = bytes;
+        output.flush();
         regulateInput();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
-            blockedPackets = 0;
+            output.onWritable();
             wake();
         }
     }
@@ -394,7 +398,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 subscriptions.onTick();
                 session.checkpoint();
             }
-            measureOutput();
+            output.measure();
             lease.trim();
         } catch (RuntimeException e) {
             close(Rejection.of(e));
@@ -442,7 +446,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             Optional.ofNullable(packets)
                     .flatMap(known -> known.farewell(cause, accepted))
                     .ifPresent(this::send);
-            channel.flush();
+            output.flush();
             worker.after(accepted && packets.version5 ? LINGER_MS : 0, channel::close);
         }
         rejected = true;
@@ -476,7 +480,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 subscriptions.close();
             }
             if (!rejected) {
-                channel.flush().close();
+                output.flush();
+                channel.close();
             }
             lease.close();
             worker.connections.remove(this);

@@ -2,11 +2,10 @@ package io.braid.broker.mqtt;
 
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.text.Utf8;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -18,23 +17,21 @@ import org.apache.kafka.common.utils.Utils;
 final class Message {
     private static final int MAX_STRING_BYTES = 65_535;
     private static final int OBJECT_BYTES = 200;
-    private static final int PROPERTY_OBJECT_BYTES = 150;
-    private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
+    static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
     private static final byte[] EMPTY = {};
 
     final Source source;
 
     final String name;
-    final int nameBytes;
+    final byte[] nameBytes;
     final byte[] payload;
     int qos = 2;
     boolean retain;
     long expiresMs = Long.MAX_VALUE;
 
-    /** The properties that are the same for all subscribers, and their encoded size. */
-    final List<MqttProperties.MqttProperty<?>> properties = new ArrayList<>(0);
+    /** The encoded properties that are the same for all subscribers. */
+    final byte[] properties;
 
-    int propertyBytes;
     private byte[] publisher = EMPTY;
     private byte[] owner = EMPTY;
 
@@ -42,11 +39,38 @@ final class Message {
     Message(Source source, String name, long timestampMs, byte[] payload, List<Header> headers) {
         this.source = source;
         this.name = name;
-        this.nameBytes = ByteBufUtil.utf8Bytes(name);
+        this.nameBytes = Utils.utf8(name);
         this.payload = payload == null ? EMPTY : payload;
+        Properties encoded = new Properties();
         for (Header header : headers) {
             if (header.value() != null && header.value().length <= MAX_STRING_BYTES) {
-                add(header.key(), header.value(), timestampMs);
+                add(header.key(), header.value(), timestampMs, encoded);
+            }
+        }
+        this.properties = encoded.out == null ? EMPTY : encoded.out.toByteArray();
+    }
+
+    /** Encodes properties. Only a user property may occur twice. */
+    private static final class Properties {
+        ByteWriter out;
+        long added;
+
+        boolean start(int id) {
+            if (id != MqttProperties.USER_PROPERTY && (added & (1L << id)) != 0) {
+                return false;
+            }
+            added |= 1L << id;
+            out = out == null ? new ByteWriter() : out;
+            out.writeByte(id);
+            return true;
+        }
+
+        void add(int id, byte[]... fields) {
+            if (start(id)) {
+                for (byte[] field : fields) {
+                    out.writeInt16((short) field.length);
+                    out.writeRaw(field);
+                }
             }
         }
     }
@@ -77,7 +101,7 @@ final class Message {
     }
 
     /** Ignores a value that a subscriber would have to treat as malformed, because any producer can write headers. */
-    private void add(String key, byte[] value, long timestampMs) {
+    private void add(String key, byte[] value, long timestampMs, Properties encoded) {
         switch (key) {
             case MessageHeaders.CLIENT_ID -> publisher = value;
             case MessageHeaders.OWNER -> owner = value;
@@ -89,41 +113,27 @@ final class Message {
                         .ifPresent(seconds ->
                                 expiresMs = timestampMs + 1000 * Math.min(MAX_EXPIRY_SECONDS, Long.parseLong(seconds)));
             case MessageHeaders.UTF8 -> {
-                if (isDigit(value, '1')) {
-                    add(new MqttProperties.IntegerProperty(MqttProperties.PAYLOAD_FORMAT_INDICATOR, 1), 2);
+                if (isDigit(value, '1') && encoded.start(MqttProperties.PAYLOAD_FORMAT_INDICATOR)) {
+                    encoded.out.writeByte(1);
                 }
             }
-            case MessageHeaders.CONTENT_TYPE -> addString(MqttProperties.CONTENT_TYPE, text(value), value.length);
+            case MessageHeaders.CONTENT_TYPE ->
+                text(value).ifPresent(valid -> encoded.add(MqttProperties.CONTENT_TYPE, value));
             case MessageHeaders.RESPONSE_TOPIC ->
-                addString(MqttProperties.RESPONSE_TOPIC, text(value).filter(TopicFilter::isName), value.length);
-            case MessageHeaders.CORRELATION_DATA ->
-                add(new MqttProperties.BinaryProperty(MqttProperties.CORRELATION_DATA, value), 3 + value.length);
+                text(value)
+                        .filter(TopicFilter::isName)
+                        .ifPresent(valid -> encoded.add(MqttProperties.RESPONSE_TOPIC, value));
+            case MessageHeaders.CORRELATION_DATA -> encoded.add(MqttProperties.CORRELATION_DATA, value);
             default -> {
-                if (key.startsWith(MessageHeaders.ESCAPED)) {
-                    addPair(key.substring(MessageHeaders.ESCAPED.length()), value);
-                } else if (!key.startsWith(MessageHeaders.PREFIX)) {
-                    addPair(key, value);
+                boolean escaped = key.startsWith(MessageHeaders.ESCAPED);
+                byte[] property = Utils.utf8(escaped ? key.substring(MessageHeaders.ESCAPED.length()) : key);
+                if ((escaped || !key.startsWith(MessageHeaders.PREFIX))
+                        && property.length <= MAX_STRING_BYTES
+                        && text(property).isPresent()
+                        && text(value).isPresent()) {
+                    encoded.add(MqttProperties.USER_PROPERTY, property, value);
                 }
             }
-        }
-    }
-
-    private void addString(int id, Optional<String> value, int sizeBytes) {
-        value.ifPresent(text -> add(new MqttProperties.StringProperty(id, text), 3 + sizeBytes));
-    }
-
-    private void addPair(String key, byte[] value) {
-        int keyBytes = ByteBufUtil.utf8Bytes(key);
-        if (keyBytes <= MAX_STRING_BYTES && key.indexOf('\0') < 0) {
-            text(value).ifPresent(text -> add(new MqttProperties.UserProperty(key, text), 5 + keyBytes + value.length));
-        }
-    }
-
-    private void add(MqttProperties.MqttProperty<?> property, int sizeBytes) {
-        int id = property.propertyId();
-        if (id == MqttProperties.USER_PROPERTY || properties.stream().noneMatch(known -> known.propertyId() == id)) {
-            properties.add(property);
-            propertyBytes += sizeBytes;
         }
     }
 
@@ -142,11 +152,10 @@ final class Message {
 
     int heapBytes() {
         return OBJECT_BYTES
-                + nameBytes
+                + 2 * nameBytes.length
                 + payload.length
                 + publisher.length
                 + owner.length
-                + propertyBytes
-                + PROPERTY_OBJECT_BYTES * properties.size();
+                + properties.length;
     }
 }

@@ -51,6 +51,13 @@ final class MessageStore {
         return worker.topic(topic);
     }
 
+    /** Returns the partition for a repeated append. It stays the same if the topic has gained others, unless a partitioner forbids that. */
+    static int partitionOf(TopicImage topic, byte[] key, int first) {
+        return topic.keyPlacement().hasHomes() || first >= topic.partitionCount()
+                ? topic.keyPlacement().partitionOf(key)
+                : first;
+    }
+
     /** Returns an id for a pair of numbers. It ignores the content, whose timestamp differs in a repeated message. */
     static CommandId id(long first, long second) {
         return CommandId.of(CommandId.mix(CommandId.mix(first) + second), 1);
@@ -66,7 +73,7 @@ final class MessageStore {
         List<SimpleRecord> records = new ArrayList<>(entries.size());
         boolean retains = false;
         for (Entry entry : entries) {
-            records.add(entry.record());
+            records.add(entry.retain() ? withValidValue(entry.record(), topic) : entry.record());
             retains |= entry.retain();
         }
         Append append = Append.of(topic, partition, records);
@@ -77,6 +84,14 @@ final class MessageStore {
         return mayReject(topic, records)
                 ? append(from, append, id).thenCompose(stored -> retain(topic, entries, id))
                 : retain(topic, entries, id).thenCompose(retained -> append(from, append, id));
+    }
+
+    /** No schema accepts the empty payload that deletes a retained message, but every schema accepts a tombstone. */
+    private SimpleRecord withValidValue(SimpleRecord record, TopicImage topic) {
+        return record.value().hasRemaining()
+                        || worker.settings(topic).valueSchema().validation() == SchemaValidation.NONE
+                ? record
+                : new SimpleRecord(record.timestamp(), record.key(), null, record.headers());
     }
 
     private boolean mayReject(TopicImage topic, List<SimpleRecord> records) {
@@ -186,7 +201,7 @@ final class MessageStore {
                     return store(
                             worker.sender(caller),
                             topic,
-                            topic.keyPlacement().partitionOf(key),
+                            partitionOf(topic, key, will.partition()),
                             List.of(new Entry(record, will.retain())),
                             Optional.of(id(will.id(), 0)));
                 })

@@ -47,7 +47,7 @@ public final class MqttServer implements AutoCloseable {
     private static final int MAX_READ_BYTES = 64 << 10;
     private static final int LISTING_BYTES = 1 << 20;
 
-    /** @param sinceMs the time at which the latest connection began or ended */
+    /** One session. {@code sinceMs} is the time at which its latest connection began or ended. */
     public record SessionInfo(
             String owner,
             String clientId,
@@ -60,7 +60,7 @@ public final class MqttServer implements AutoCloseable {
             int inFlight,
             boolean hasWill) {}
 
-    /** @param next the start of the next page, unless the listing has ended */
+    /** Some sessions, and the start of the next page unless the listing has ended. */
     public record SessionPage(List<SessionInfo> sessions, Optional<KeyListPosition> next) {}
 
     final MqttServices services;

@@ -5,7 +5,6 @@ import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.reader.Page;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;
-import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
@@ -178,13 +177,10 @@ final class Outbox {
 
     private void publish(Delivery next) {
         long nowMs = next.message.expiresMs == Long.MAX_VALUE ? 0 : worker.runtime.wallMs();
-        MqttMessage packet =
-                nowMs < next.message.expiresMs || next.repeated ? connection.packets.publish(next, nowMs) : null;
-        if (packet == null) {
+        if ((nowMs >= next.message.expiresMs && !next.repeated) || !connection.send(next, nowMs)) {
             drop(next);
             return;
         }
-        connection.send(packet);
         worker.counters.sent.increment();
         if (next.qos == 0) {
             complete(next);
@@ -215,7 +211,7 @@ final class Outbox {
         connection.hold(IN_FLIGHT_BYTES);
         connection.session.save().thenRun(() -> {
             connection.hold(-IN_FLIGHT_BYTES);
-            connection.send(Packets.reply(MqttMessageType.PUBREL, delivery.packetId, 0));
+            connection.reply(MqttMessageType.PUBREL, delivery.packetId);
         });
     }
 

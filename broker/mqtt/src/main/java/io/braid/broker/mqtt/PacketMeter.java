@@ -34,6 +34,11 @@ final class PacketMeter extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        connection.output.bypassEncoder(context);
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         if (!connection.acceptsInput()) {

@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
@@ -10,8 +10,6 @@ import io.netty.handler.codec.mqtt.MqttMessageIdAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
-import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
@@ -24,11 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/** Creates the packets for one client, within the limits of its CONNECT. Owned by its event loop. */
+/**
+ * Creates the packets for one client, within the limits of its CONNECT. It writes messages and their replies itself, because
+ * Netty's encoder needs a buffer for each packet. Owned by the client's event loop.
+ */
 final class Packets {
     /** The number of topic aliases in each direction. */
     static final int MAX_ALIASES = 16;
 
+    private static final int ALIAS_BYTES = 3;
     private static final int MAX_ALIASED_BYTES = 256;
     private static final int MAX_PACKET_BYTES = (1 << 28) + 4;
 
@@ -69,8 +71,7 @@ final class Packets {
     }
 
     private static MqttFixedHeader header(MqttMessageType type) {
-        MqttQoS flags = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
-        return new MqttFixedHeader(type, false, flags, false, 0);
+        return new MqttFixedHeader(type, false, MqttQoS.AT_MOST_ONCE, false, 0);
     }
 
     static MqttMessage connAck(MqttConnectReturnCode code, boolean sessionPresent, MqttProperties properties) {
@@ -89,17 +90,17 @@ final class Packets {
                 .filter(any -> version5);
     }
 
-    /** Returns a PUBACK, PUBREC, PUBREL or PUBCOMP. */
-    static MqttMessage reply(MqttMessageType type, int packetId, int code) {
-        return reply(type, packetId, code, MqttProperties.NO_PROPERTIES);
+    /** Writes a successful PUBACK, PUBREC, PUBREL or PUBCOMP. */
+    static void writeReply(ByteBuf out, MqttMessageType type, int packetId) {
+        int flags = type == MqttMessageType.PUBREL ? 2 : 0;
+        out.writeInt((type.value() << 28) | (flags << 24) | (Short.BYTES << 16) | packetId);
     }
 
     MqttMessage reply(MqttMessageType type, int packetId, Rejection cause) {
-        return reply(type, packetId, cause.reason.code, explain(cause, wantsProblems));
-    }
-
-    private static MqttMessage reply(MqttMessageType type, int packetId, int code, MqttProperties properties) {
-        return new MqttMessage(header(type), new MqttPubReplyMessageVariableHeader(packetId, (byte) code, properties));
+        return new MqttMessage(
+                header(type),
+                new MqttPubReplyMessageVariableHeader(
+                        packetId, (byte) cause.reason.code, explain(cause, wantsProblems)));
     }
 
     /** @param cause one of the rejections among the codes, or null */
@@ -127,55 +128,78 @@ final class Packets {
         return properties;
     }
 
-    /** Returns the PUBLISH of a delivery, or null if the client accepts no packet of its size. */
-    MqttMessage publish(Delivery delivery, long nowMs) {
+    /** Writes the PUBLISH of a delivery. Returns false if the client accepts no packet of its size. */
+    boolean writePublish(ByteBuf out, Delivery delivery, long nowMs) {
         Message message = delivery.message;
-        String name = message.name;
-        MqttProperties properties = MqttProperties.NO_PROPERTIES;
+        boolean expires = message.expiresMs != Long.MAX_VALUE;
+        int propertyBytes = message.properties.length + (expires ? 1 + Integer.BYTES : 0);
+        for (int id : delivery.ids) {
+            propertyBytes += 1 + ByteUtils.sizeOfUnsignedVarint(id);
+        }
+        int nameBytes = message.nameBytes.length;
+        if (!fits(length(delivery, nameBytes, propertyBytes))) {
+            return false;
+        }
+        int alias = 0;
+        if (maxAliases > 0
+                && nameBytes <= MAX_ALIASED_BYTES
+                && fits(length(delivery, nameBytes, propertyBytes + ALIAS_BYTES))) {
+            nameBytes = aliases.containsKey(message.name) ? 0 : nameBytes;
+            alias = aliasOf(message.name);
+            propertyBytes += alias > 0 ? ALIAS_BYTES : 0;
+        }
+        out.writeByte((MqttMessageType.PUBLISH.value() << 4)
+                | (delivery.repeated ? 8 : 0)
+                | (delivery.qos << 1)
+                | (delivery.retain ? 1 : 0));
+        writeVarint(out, length(delivery, nameBytes, propertyBytes));
+        out.writeShort(nameBytes).writeBytes(message.nameBytes, 0, nameBytes);
+        if (delivery.qos > 0) {
+            out.writeShort(delivery.packetId);
+        }
         if (version5) {
-            properties = new MqttProperties();
-            message.properties.forEach(properties::add);
-            int propertyBytes = message.propertyBytes;
-            if (message.expiresMs != Long.MAX_VALUE) {
-                put(
-                        properties,
-                        MqttProperties.PUBLICATION_EXPIRY_INTERVAL,
-                        Math.max(0, message.expiresMs - nowMs + 999) / 1000);
-                propertyBytes += 5;
+            writeVarint(out, propertyBytes);
+            out.writeBytes(message.properties);
+            if (expires) {
+                out.writeByte(MqttProperties.PUBLICATION_EXPIRY_INTERVAL).writeInt((int)
+                        Math.min(Message.MAX_EXPIRY_SECONDS, Math.max(0, message.expiresMs - nowMs + 999) / 1000));
             }
-            for (int id : delivery.ids) {
-                put(properties, MqttProperties.SUBSCRIPTION_IDENTIFIER, id);
-                propertyBytes += 1 + ByteUtils.sizeOfUnsignedVarint(id);
-            }
-            if (!fits(delivery, propertyBytes)) {
-                return null;
-            }
-            Integer alias = aliases.get(name);
-            if (maxAliases > 0 && message.nameBytes <= MAX_ALIASED_BYTES && fits(delivery, propertyBytes + 3)) {
-                if (alias != null) {
-                    put(properties, MqttProperties.TOPIC_ALIAS, alias);
-                    name = "";
-                } else if (aliases.size() < maxAliases) {
-                    aliases = aliases.isEmpty() ? new HashMap<>() : aliases;
-                    aliases.put(name, aliases.size() + 1);
-                    put(properties, MqttProperties.TOPIC_ALIAS, aliases.size());
-                }
+            delivery.ids.forEach(id -> writeVarint(out.writeByte(MqttProperties.SUBSCRIPTION_IDENTIFIER), id));
+            if (alias > 0) {
+                out.writeByte(MqttProperties.TOPIC_ALIAS).writeShort(alias);
             }
         }
-        return new MqttPublishMessage(
-                new MqttFixedHeader(
-                        MqttMessageType.PUBLISH, delivery.repeated, MqttQoS.valueOf(delivery.qos), delivery.retain, 0),
-                new MqttPublishVariableHeader(name, delivery.packetId, properties),
-                Unpooled.wrappedBuffer(message.payload));
+        out.writeBytes(message.payload);
+        return true;
     }
 
-    private boolean fits(Delivery delivery, int propertyBytes) {
-        int length = 2
-                + delivery.message.nameBytes
-                + (delivery.qos > 0 ? 2 : 0)
-                + ByteUtils.sizeOfUnsignedVarint(propertyBytes)
-                + propertyBytes
+    /** Returns the alias of a name, or 0. The first names get one. */
+    private int aliasOf(String name) {
+        if (aliases.size() < maxAliases) {
+            aliases = aliases.isEmpty() ? new HashMap<>() : aliases;
+            aliases.putIfAbsent(name, aliases.size() + 1);
+        }
+        return aliases.getOrDefault(name, 0);
+    }
+
+    /** Returns the size of a PUBLISH without its fixed header. */
+    private int length(Delivery delivery, int nameBytes, int propertyBytes) {
+        return Short.BYTES
+                + nameBytes
+                + (delivery.qos > 0 ? Short.BYTES : 0)
+                + (version5 ? ByteUtils.sizeOfUnsignedVarint(propertyBytes) + propertyBytes : 0)
                 + delivery.message.payload.length;
+    }
+
+    private boolean fits(int length) {
         return 1 + ByteUtils.sizeOfUnsignedVarint(length) + length <= maxPacketBytes;
+    }
+
+    private static void writeVarint(ByteBuf out, int value) {
+        int rest = value;
+        for (; rest > 0x7F; rest >>>= 7) {
+            out.writeByte(rest | 0x80);
+        }
+        out.writeByte(rest);
     }
 }

@@ -39,7 +39,6 @@ final class Publisher {
     private static final int PENALTY_MS = 50;
 
     private static final int MAX_PAUSE_MS = 1_000;
-    private static final int PACKET_ID_NOT_FOUND = 0x92;
 
     /** The number of a received message that is known to be stored. */
     private static final long STORED = 0;
@@ -179,11 +178,10 @@ final class Publisher {
     }
 
     void onRelease(int packetId) {
-        int code = received.containsKey(packetId) || !connection.packets.version5 ? 0 : PACKET_ID_NOT_FOUND;
         connection.hold(OBJECT_BYTES);
         forget(packetId).thenRun(() -> {
             connection.hold(-OBJECT_BYTES);
-            connection.send(Packets.reply(MqttMessageType.PUBCOMP, packetId, code));
+            connection.reply(MqttMessageType.PUBCOMP, packetId);
         });
     }
 
@@ -305,8 +303,9 @@ final class Publisher {
         } else if (one.rejection != null) {
             return Worker.done();
         }
-        if (number > 0 && (number & Integer.MAX_VALUE) < one.topic.partitionCount()) {
-            one.partition = (int) (number & Integer.MAX_VALUE);
+        if (number > 0) {
+            one.partition =
+                    MessageStore.partitionOf(one.topic, Utils.utf8(one.name), (int) (number & Integer.MAX_VALUE));
         }
         Optional<CommandId> id = number < 0 ? Optional.empty() : Optional.of(MessageStore.id(generation, number));
         CompletableFuture<Void> ready = one.registered == null ? Worker.done() : one.registered;
@@ -344,7 +343,7 @@ final class Publisher {
                 connection.session.touch();
             }
             if (one.qos > 0) {
-                connection.send(Packets.reply(replyType(one), one.packetId, 0));
+                connection.reply(replyType(one), one.packetId);
             }
             unacknowledged -= one.qos == 1 ? 1 : 0;
         }

@@ -14,9 +14,9 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +65,7 @@ final class SharedFeed {
     private final String group;
     private final String member;
     private final Set<Lock> locks = new LinkedHashSet<>(2);
-    private final Map<Integer, SortedMap<Long, Byte>> outcomes = new TreeMap<>();
+    private final Map<Integer, NavigableMap<Long, Byte>> outcomes = new TreeMap<>();
     private boolean fetching;
     private boolean skipping;
     private boolean acknowledging;
@@ -220,7 +220,7 @@ final class SharedFeed {
                 Fetched fetched = Fetched.of(new FetchResponseData.PartitionData()
                         .setPartitionIndex(one.partitionIndex())
                         .setRecords(one.records()));
-                SortedSet<Long> offsets = new TreeSet<>();
+                NavigableSet<Long> offsets = new TreeSet<>();
                 one.acquiredRecords()
                         .forEach(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
                                 .forEach(offsets::add));
@@ -238,7 +238,7 @@ final class SharedFeed {
         return all;
     }
 
-    private void decode(Fetched fetched, SortedSet<Long> offsets, long[] budgetBytes, List<Acquired> all) {
+    private void decode(Fetched fetched, NavigableSet<Long> offsets, long[] budgetBytes, List<Acquired> all) {
         int partition = fetched.partition();
         boolean[] oversized = {false};
         long scanned = budgetBytes[0] <= 0

@@ -90,7 +90,8 @@ final class WebSocketSwitch extends ChannelInboundHandlerAdapter {
             }
             context.fireChannelRead(message);
             if (message instanceof PingWebSocketFrame) {
-                connection.onWritten(); // Netty's pong
+                connection.output.onWritten(); // Netty's pong
+                connection.wake();
             }
         }
     }

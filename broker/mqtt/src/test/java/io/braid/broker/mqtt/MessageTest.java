@@ -3,14 +3,18 @@ package io.braid.broker.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -42,8 +46,9 @@ class MessageTest {
 
         Message message = stored(List.of(headers), 0);
 
-        MqttProperties read = new MqttProperties();
-        message.properties.forEach(read::add);
+        MqttProperties read = decode(encode(limitedTo(1 << 20), new Delivery(message)))
+                .variableHeader()
+                .properties();
         assertThat(message.qos).isEqualTo(1);
         assertThat(message.retain).isTrue();
         assertThat(message.expiresMs).isEqualTo(1_000 + 1_000 * 0xFFFF_FFFFL);
@@ -71,32 +76,60 @@ class MessageTest {
                         MessageHeaders.text(MessageHeaders.CONTENT_TYPE, "second")),
                 0);
 
-        assertThat(message.properties).hasSize(1);
-        assertThat(message.propertyBytes).isEqualTo(8);
+        assertThat(message.properties).containsExactly(MqttProperties.CONTENT_TYPE, 0, 5, 'f', 'i', 'r', 's', 't');
         assertThat(message.expiresMs).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void aMessageIsSentExactlyIfItsEncodingFitsTheClientsLimit() {
-        EmbeddedChannel channel = new EmbeddedChannel(MqttEncoder.INSTANCE);
-        channel.writeOutbound(MqttMessageBuilders.connect()
-                .clientId("c")
-                .protocolVersion(MqttVersion.MQTT_5)
-                .build());
-        channel.releaseOutbound();
         List<Header> headers = List.of(new MessageHeaders("id", "o").of(1, false, allProperties()));
         for (int payloadBytes = 0; payloadBytes < 200; payloadBytes++) {
             Delivery delivery = new Delivery(stored(headers, payloadBytes))
                     .matching(new FilterOptions("#", payloadBytes % 2, false, false, 100 * payloadBytes));
             delivery.packetId = 1;
-            channel.writeOutbound(limitedTo(1 << 20).publish(delivery, 0));
-            ByteBuf encoded = channel.readOutbound();
+            ByteBuf encoded = encode(limitedTo(1 << 20), delivery);
 
-            assertThat(limitedTo(encoded.readableBytes()).publish(delivery, 0)).isNotNull();
-            assertThat(limitedTo(encoded.readableBytes() - 1).publish(delivery, 0))
-                    .isNull();
-            encoded.release();
+            assertThat(encode(limitedTo(encoded.readableBytes()), delivery)).isEqualTo(encoded);
+            assertThat(encode(limitedTo(encoded.readableBytes() - 1), delivery).readableBytes())
+                    .isZero();
+            MqttPublishMessage decoded = decode(encoded);
+            assertThat(decoded.content().readableBytes()).isEqualTo(payloadBytes);
+            assertThat(Packets.number(decoded.variableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0))
+                    .isEqualTo(100 * payloadBytes);
         }
+    }
+
+    @Test
+    void anAliasReplacesItsNameFromTheSecondMessage() {
+        MqttProperties connect = new MqttProperties();
+        Packets.put(connect, MqttProperties.TOPIC_ALIAS_MAXIMUM, 1);
+        Packets packets = new Packets(true, connect);
+
+        assertThat(Stream.of("a", "b", "a", "b")
+                        .map(name -> decode(
+                                        encode(packets, new Delivery(new Message(SOURCE, name, 0, null, List.of()))))
+                                .variableHeader())
+                        .map(header -> header.topicName()
+                                + Packets.number(header.properties(), MqttProperties.TOPIC_ALIAS, 0)))
+                .containsExactly("a1", "b0", "1", "b0");
+    }
+
+    private static ByteBuf encode(Packets packets, Delivery delivery) {
+        ByteBuf out = Unpooled.buffer();
+        assertThat(packets.writePublish(out, delivery, 0)).isEqualTo(out.isReadable());
+        return out;
+    }
+
+    /** Netty's decoder learns the version from a CONNECT. */
+    private static MqttPublishMessage decode(ByteBuf packet) {
+        EmbeddedChannel channel = new EmbeddedChannel(MqttEncoder.INSTANCE, new MqttDecoder());
+        channel.writeOutbound(MqttMessageBuilders.connect()
+                .clientId("c")
+                .protocolVersion(MqttVersion.MQTT_5)
+                .build());
+        channel.releaseOutbound();
+        channel.writeInbound(packet);
+        return channel.readInbound();
     }
 
     private static Packets limitedTo(int bytes) {

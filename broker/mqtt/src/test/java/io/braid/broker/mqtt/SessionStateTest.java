@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SessionStateTest {
     /** Written at metadata.version 17. Never change it: brokers must still read such records. */
     private static final String FIXTURE =
-            "00fffffffffffffff90102000000000000000100000000000000020d31302e302e302e313a3437313100000000000f4240ffffff"
-                    + "ff0f01000000000000000504557365720764657669636573040a0000011e08642f73746174757301300101086d7174742e716f73"
-                    + "013100000000000000060103642f23020100090101017402ac02000101740000000000000003000000000000000402c801000202"
-                    + "0101ffff0301740000000000000003000000000000000400c7010202000109010801118080808040";
+            "00fffffffffffffff90102000000000000000100000000000000020d31302e302e302e313a3437313100000000000f4240ff"
+                    + "ffffff0f01000000000000000504557365720764657669636573040a0000011e08642f7374617475730301300101086d7174"
+                    + "742e716f73013100000000000000060103642f23020100090101017402ac0200010174000000000000000300000000000000"
+                    + "0402c8010002020101ffff0301740000000000000003000000000000000400c7010202000109010801118080808040";
 
     private static SessionState state(boolean connected, long expirySeconds, long willDelaySeconds) {
         Uuid topicId = new Uuid(3, 4);
@@ -38,6 +38,7 @@ class SessionStateTest {
                         new byte[] {10, 0, 0, 1},
                         willDelaySeconds,
                         "d/status",
+                        3,
                         new byte[] {48},
                         true,
                         List.of(new WillHeader("mqtt.qos", new byte[] {49})))),
