@@ -49,13 +49,14 @@ class KeyListReadTest {
                     .forEach((key, record) -> expected.merge(
                             key, record, (old, next) -> old.timestampMs() > next.timestampMs() ? old : next));
         }
-        expected.values().removeIf(record -> record.value() == null);
+        boolean withTombstones = seed % 5 == 0;
+        expected.values().removeIf(record -> record.value() == null && !withTombstones);
 
         List<Map.Entry<Integer, KeyRecord>> found = new ArrayList<>();
         Optional<KeyListPosition> after = Optional.empty();
         do {
-            KeyListQuery query =
-                    new KeyListQuery("t", new byte[0], after, 1 + random.nextInt(20), true, 1 + random.nextInt(3000));
+            KeyListQuery query = new KeyListQuery(
+                    "t", new byte[0], after, 1 + random.nextInt(20), true, 1 + random.nextInt(3000), withTombstones);
             KeyListRead read = new KeyListRead(query, false);
             while (read.onResponses(BROKERS.stream()
                             .map(broker -> respond(read.request(broker)))

@@ -5,6 +5,7 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.quota.ClientQuotas.Quota;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -97,7 +98,12 @@ public final class QuotaAccounts {
     }
 
     private boolean limits(QuotaKey key, Caller caller) {
-        return quotas.of(key, caller.principal().name(), caller.clientId()).isPresent();
+        return find(quotas, key, caller.principal().name(), caller.clientId()).isPresent();
+    }
+
+    /** A default quota must not limit the sessions of all MQTT clients together. */
+    private static Optional<Quota> find(ClientQuotas all, QuotaKey key, String user, String clientId) {
+        return user.equals(Principal.MQTT_NODE.name()) ? Optional.empty() : all.of(key, user, clientId);
     }
 
     boolean isEmpty() {
@@ -118,7 +124,7 @@ public final class QuotaAccounts {
     }
 
     Account of(QuotaKey key, String user, String clientId) {
-        return new Account(key, user, all -> all.of(key, user, clientId));
+        return new Account(key, user, all -> find(all, key, user, clientId));
     }
 
     Account ofPrefix(String prefix) {

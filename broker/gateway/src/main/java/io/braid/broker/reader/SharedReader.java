@@ -2,6 +2,7 @@ package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;
 import io.braid.protocol.limit.ConcurrencyLimiter;
@@ -103,6 +104,11 @@ public final class SharedReader implements AutoCloseable {
     public Subscription subscribe(
             Caller caller, EventExecutor loop, TopicImage topic, Map<Integer, Position> from, Optional<byte[]> key) {
         return new Subscription(new DirectReads(this, caller, loop, topic), from, key);
+    }
+
+    /** Returns a user's quota, for records that reach the user in another way. */
+    public ReadQuota quota(Caller caller) {
+        return services.quotas().apply(caller);
     }
 
     /** Completes on a worker thread once a topic exists. Authorize the reader first, and cancel the future when it leaves. */

@@ -126,10 +126,7 @@ final class Hub {
         topic = worker.image()
                 .topic(topic.id())
                 .orElseThrow(() -> Reason.BUSY.because("topic " + topic.name() + " was deleted"));
-        if (topic.partitionCount() > MqttTopics.MAX_PARTITIONS || topic.isView()) {
-            throw Reason.NOT_ACCEPTED.because("subscribers need a topic with at most " + MqttTopics.MAX_PARTITIONS
-                    + " partitions that is not a view, unlike " + topic.name());
-        }
+        MqttTopics.checkSubscribable(topic);
         if (records != null && topic.partitionCount() > positions.length) {
             Map<Integer, Position> from = new TreeMap<>();
             for (int partition = 0; partition < topic.partitionCount(); partition++) {

@@ -9,6 +9,7 @@ final class Lease {
     private static final int BASE_BYTES = 4 << 10;
 
     private static final int FREE_BYTES = 3 << 10;
+    private static final int SCARCE_DIVISOR = 5;
     private static final int STEP_BYTES = 8 << 10;
     private static final int MAX_SPARE_BYTES = 128 << 10;
 
@@ -70,7 +71,7 @@ final class Lease {
 
     /** Returns whether the remaining memory should be left to work that cannot wait in the log. */
     boolean isScarce() {
-        return budget.isScarceFor(holder);
+        return budget.availableTo(holder) < budget.maxOf(holder) / SCARCE_DIVISOR;
     }
 
     /** Releases the memory that is reserved in advance. */

@@ -3,7 +3,9 @@ package io.braid.broker.mqtt;
 import io.braid.broker.access.Identity;
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.SslKeys;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.token.StreamToken;
 import io.braid.broker.token.TokenScope;
@@ -75,11 +77,21 @@ public record Logins(
         if (!certified.equals(Principal.ANONYMOUS)) {
             return CompletableFuture.completedFuture(device(commonName(certified.name()), from));
         }
-        if (!values.get(MqttKeys.ALLOW_ANONYMOUS) && (secured || tokens.isPresent() || !(local || remotelyReachable))) {
+        boolean open =
+                !secured && tokens.isEmpty() && (local || remotelyReachable) && (tls == null || !asksForCertificates());
+        if (!open && !values.get(MqttKeys.ALLOW_ANONYMOUS)) {
             throw Reason.NOT_AUTHORIZED.because(
                     "the listener rejects this anonymous client; send credentials, or set mqtt.allow.anonymous=true");
         }
         return CompletableFuture.completedFuture(Access.ofUser(Identity.permanent(Principal.ANONYMOUS), from));
+    }
+
+    /** A device could otherwise escape its confinement by omitting an optional certificate. */
+    private boolean asksForCertificates() {
+        return !ListenerConfig.ofMqtt(values)
+                .orElseThrow()
+                .get(SslKeys.CLIENT_AUTH)
+                .equals("none");
     }
 
     private Principal principal(SslHandler tls) {

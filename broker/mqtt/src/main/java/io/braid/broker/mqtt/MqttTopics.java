@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Creates the topics that the listener needs, and finds them. Thread-safe. */
 final class MqttTopics {
     /** A session has a position in each partition. */
-    static final int MAX_PARTITIONS = 1_024;
+    private static final int MAX_PARTITIONS = 1_024;
 
     private static final int SESSION_PARTITIONS = 8;
 
@@ -85,6 +85,13 @@ final class MqttTopics {
 
     static TopicImage find(ClusterImage image, String name) {
         return image.topic(name).orElseThrow(() -> Reason.BUSY.because("topic " + name + " does not exist; reconnect"));
+    }
+
+    static void checkSubscribable(TopicImage topic) {
+        if (topic.partitionCount() > MAX_PARTITIONS || topic.isView()) {
+            throw Reason.NOT_ACCEPTED.because("subscribers need a topic with at most " + MAX_PARTITIONS
+                    + " partitions that is not a view, unlike " + topic.name() + "; see mqtt.routes");
+        }
     }
 
     /** Returns whether a stored id refers to a topic, which may be the copy on a promoted standby. */

@@ -1,6 +1,7 @@
 package io.braid.broker.mqtt;
 
 import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.writer.KeyReads;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyListPosition;
@@ -23,6 +24,9 @@ final class RetainedMessages {
     private final Worker worker;
     private final Hub hub;
 
+    /** The node reads with its own permissions, but on the user's account. */
+    private final ReadQuota quota;
+
     /** The parts of the filter that remain to be read. */
     private Optional<String> exactName;
 
@@ -35,6 +39,7 @@ final class RetainedMessages {
         this.connection = interest.feed.connection;
         this.worker = connection.worker;
         this.hub = interest.feed.hub;
+        this.quota = worker.services.reader().quota(hub.user);
         this.exactName = interest.filter.exactName();
         this.prefix = interest.filter.prefix();
     }
@@ -58,6 +63,9 @@ final class RetainedMessages {
     }
 
     private CompletableFuture<Boolean> step() {
+        if (quota.allowedBytes() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
         TopicImage retained = worker.topic(MqttTopicNames.retained(hub.topic.name()));
         KeyReads keys = worker.keys(Access.NODE);
         if (exactName.isPresent()) {
@@ -90,6 +98,7 @@ final class RetainedMessages {
 
     /** Returns false if the outbox has no room for the message. */
     private boolean offer(TopicImage retained, byte[] key, KeyRecord record) {
+        quota.charge(record.sizeInBytes());
         String name = hub.nameOf(ByteBuffer.wrap(key));
         if (name == null
                 || record.value() == null

@@ -90,6 +90,7 @@ final class Subscriptions {
         authorize(entry);
         entry.heapBytes = 3L * options.text().length();
         for (String topic : entry.topics) {
+            MqttTopics.checkSubscribable(worker.topic(topic));
             entry.heapBytes += OBJECT_BYTES
                     + (entry.share != null
                             ? SHARED_FEED_BYTES
@@ -292,7 +293,7 @@ final class Subscriptions {
     private Feed newFeed(String name) {
         TopicImage topic = worker.topic(name);
         Caller user = connection.access.authorize(worker.services.authorizer(), AclOperation.READ, topic);
-        connection.lease.add((long) Feed.PARTITION_BYTES * Math.min(MqttTopics.MAX_PARTITIONS, topic.partitionCount()));
+        connection.lease.add((long) Feed.PARTITION_BYTES * topic.partitionCount());
         return new Feed(connection, worker.hub(user, topic));
     }
 

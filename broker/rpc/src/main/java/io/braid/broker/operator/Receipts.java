@@ -1,5 +1,6 @@
 package io.braid.broker.operator;
 
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureExtent;
 import io.braid.image.Erasures;
@@ -132,8 +133,11 @@ public final class Receipts {
         String extent = request.keyCount() > 0
                 ? "searching " + records
                 : request.scope().prefixed() ? count(plan.topics(), "topic") + " with " + records : records;
-        String copies =
-                plan.copies().isEmpty() ? "" : " and its restored copies in " + String.join(", ", plan.copies());
+        List<String> restored = plan.copies().stream()
+                .filter(name -> !MqttTopicNames.isState(name))
+                .toList();
+        String copies = (restored.isEmpty() ? "" : " and its restored copies in " + String.join(", ", restored))
+                + (restored.size() < plan.copies().size() ? " and its retained MQTT messages" : "");
         int tombstones = plan.extent().map(ErasureExtent::tombstones).orElse(0);
         return (tombstones > 0 ? "writes " + count(tombstones, "tombstone") + ", " : "") + "erases "
                 + request.describe() + " (" + extent + ")" + copies

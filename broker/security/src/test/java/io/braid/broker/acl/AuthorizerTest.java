@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.ConfigException;
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.NodeConfig;
 import io.braid.image.Acls;
 import io.braid.protocol.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
@@ -58,6 +60,20 @@ class AuthorizerTest {
         assertThat(administered.allowsOnTopic(CALLER, AclOperation.READ, "a")).isTrue();
         assertThat(administered.allowsOnSome(CALLER, AclOperation.WRITE, ResourceType.TOPIC))
                 .isTrue();
+    }
+
+    @Test
+    void onlyTheNodeReachesTheStateOfMqttWithoutAnAcl() {
+        Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), true);
+        Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), false);
+        Caller node = new Caller(Principal.MQTT_NODE, "MQTT", CALLER.remoteAddress(), "");
+
+        for (String topic : List.of(MqttTopicNames.SESSIONS, MqttTopicNames.retained("a"))) {
+            assertThat(open.allowedOperations(CALLER, ResourceType.TOPIC, topic))
+                    .isZero();
+            assertThat(strict.allowsOnTopic(node, AclOperation.WRITE, topic)).isTrue();
+        }
+        assertThat(strict.allowedOperations(node, ResourceType.TOPIC, "a")).isZero();
     }
 
     @Test
