@@ -33,7 +33,7 @@ class FileAccessRules {
             "RemoteStorageKeys|StoreUrl|TlsKeys",
             // Credentials, which the node only reads.
             "CaBundle|InitialUsers|JaasFile|ListenerTls|MetricsLogin|MutualTls",
-            "PermittedLogins|StoredKeys|StreamListener|TokenValidator");
+            "ListenerTokens|PermittedLogins|StoredKeys|TokenValidator");
 
     @ArchTest
     static final ArchRule onlyAdaptersUseTheDefaultFileSystem = noClasses()
