@@ -81,14 +81,14 @@ final class Feed {
     /** Continues at a stored position. The hub must have synced. All records of a topic that was created since are new. */
     void resume(StoredFeed stored) {
         boolean same = MqttTopics.isSame(hub.topic, stored.topicId());
-        if (same && stored.offsets().size() > hub.partitionCount()) {
+        boolean copied = !stored.topicId().equals(hub.topic.id()); // a copy has its own epochs
+        if (!copied && stored.offsets().size() > hub.partitionCount()) {
             throw Reason.BUSY.because(
                     "this broker does not know all partitions of " + hub.topic.name() + " yet; retry");
         }
         for (int partition = 0; partition < hub.partitionCount(); partition++) {
             Cursor cursor = cursor(partition);
             if (same && partition < stored.offsets().size()) {
-                boolean copied = !stored.topicId().equals(hub.topic.id()); // a standby has its own epochs
                 cursor.next = new Position(
                         stored.offsets().get(partition),
                         copied ? Position.NO_EPOCH : stored.epochs().get(partition));

@@ -17,6 +17,7 @@ import io.braid.protocol.records.CommandId;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -34,6 +36,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Appends messages, and maintains the retained ones. Owned by its worker's loop. */
 final class MessageStore {
+    private static final int ID_BYTES = 2 * Long.BYTES;
+
     /** A record for a topic, and whether it is also retained. */
     record Entry(SimpleRecord record, boolean retain) {}
 
@@ -129,8 +133,12 @@ final class MessageStore {
             return new SimpleRecord(record.timestamp(), record.key(), null);
         }
         Header[] headers = Arrays.copyOf(record.headers(), record.headers().length + 1);
-        headers[headers.length - 1] =
-                MessageHeaders.text(MessageHeaders.TOPIC_ID, topic.id().toString());
+        headers[headers.length - 1] = new RecordHeader(
+                MessageHeaders.TOPIC_ID,
+                ByteBuffer.allocate(ID_BYTES)
+                        .putLong(topic.idMsb())
+                        .putLong(topic.idLsb())
+                        .array());
         return new SimpleRecord(record.timestamp(), record.key(), record.value(), headers);
     }
 
@@ -138,9 +146,9 @@ final class MessageStore {
     static boolean belongsTo(TopicImage topic, List<Header> headers) {
         return headers.stream()
                 .filter(header -> header.key().equals(MessageHeaders.TOPIC_ID) && header.value() != null)
-                .map(header -> Utils.utf8(header.value()))
-                .anyMatch(id -> id.equals(topic.id().toString())
-                        || id.equals(topic.sourceId().toString()));
+                .map(header -> ByteBuffer.wrap(header.value()))
+                .anyMatch(id ->
+                        id.remaining() == ID_BYTES && MqttTopics.isSame(topic, new Uuid(id.getLong(), id.getLong())));
     }
 
     private CompletableFuture<Void> append(Sender from, Append append, Optional<CommandId> id) {

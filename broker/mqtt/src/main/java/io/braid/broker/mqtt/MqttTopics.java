@@ -5,6 +5,7 @@ import io.braid.broker.handler.Futures;
 import io.braid.broker.reader.Fetched;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +95,12 @@ final class MqttTopics {
         }
     }
 
-    /** Returns whether a stored id refers to a topic, which may be the copy on a promoted standby. */
+    /**
+     * Returns whether a stored id refers to a topic or to an original of it. A restored topic and the copy of a copy do not know
+     * their first id, so they continue any earlier topic of their name.
+     */
     static boolean isSame(TopicImage topic, Uuid id) {
-        return id.equals(topic.id()) || id.equals(topic.sourceId());
+        Uuid origin = topic.mirror().isPresent() ? topic.sourceId() : topic.id();
+        return id.equals(topic.id()) || id.equals(origin) || CreationStamps.of(origin) == 0;
     }
 }

@@ -263,8 +263,10 @@ final class Outbox {
         }
         reloading = true;
         Source source = first.source;
-        Optional<TopicImage> topic =
-                worker.image().topic(source.topic()).filter(found -> MqttTopics.isSame(found, source.topicId()));
+        Optional<TopicImage> topic = worker.image()
+                .topic(source.topic())
+                .filter(found -> found.id().equals(source.topicId())
+                        || (MqttTopics.isSame(found, source.topicId()) && source.partition() < found.partitionCount()));
         CompletableFuture<Void> read = topic.isEmpty()
                 ? Worker.done()
                 : worker.inTurn(
