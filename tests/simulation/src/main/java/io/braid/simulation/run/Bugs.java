@@ -9,6 +9,7 @@ import io.braid.simulation.live.LiveWorkload;
 import io.braid.simulation.live.ProjectionWorkload;
 import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
+import io.braid.simulation.mqtt.MqttBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
 import io.braid.simulation.records.SchemaWorkload;
@@ -43,6 +44,7 @@ public final class Bugs {
         all.addAll(TransferWorkload.BUGS);
         all.addAll(ErasureBugs.ALL);
         all.addAll(ProjectionWorkload.BUGS);
+        all.addAll(MqttBugs.ALL);
         return all;
     }
 

@@ -17,6 +17,7 @@ import io.braid.simulation.live.LiveWorkload;
 import io.braid.simulation.live.ProjectionWorkload;
 import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorWorkload;
+import io.braid.simulation.mqtt.MqttWorkload;
 import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
 import io.braid.simulation.records.ConditionWorkload;
@@ -270,6 +271,14 @@ public enum Feature {
      * <p>Checks: each reader receives exactly the key's committed records; a wait ends after a commit beyond its offset, and never before.
      */
     PROJECTIONS(ProjectionWorkload::new),
+    /**
+     * Devices use MQTT 3.1.1 and 5 on any node. They publish with QoS 1 and 2, reuse packet ids, subscribe, lose their last packets,
+     * leave connections open, and connect twice at once. A producer sends them commands, and an operator adds partitions.
+     *
+     * <p>Checks: acknowledged messages are stored and delivered in order, and once with QoS 2; a session survives, and has one owner; a
+     * will is stored once, unless its device disconnected; a retained message is the latest; a shared subscription misses nothing.
+     */
+    MQTT(MqttWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

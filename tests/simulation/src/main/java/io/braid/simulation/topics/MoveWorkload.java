@@ -78,7 +78,8 @@ public final class MoveWorkload extends Actor implements Workload {
     }
 
     private void move(SeededRandom random) throws InterruptedException {
-        List<TopicImage> topics = Stream.of("accounts.", "app.", "customers.", "jobs.", "keyed.", "table", "temporary.")
+        List<TopicImage> topics = Stream.of(
+                        "accounts.", "app.", "customers.", "jobs.", "keyed.", "mqtt.", "__mqtt", "table", "temporary.")
                 .flatMap(prefix -> cluster.image().topicsWithPrefix(prefix).stream())
                 .sorted(Comparator.comparing(TopicImage::name))
                 .toList();
