@@ -4,6 +4,8 @@
 # Bootstrap servers from the host: 127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092; from the container network:
 # braid-1:9092,braid-2:9092,braid-3:9092. Metrics and probes: 127.0.0.1:19644, 29644, 39644.
 # Live streams for browsers and services: 127.0.0.1:19645, 29645, 39645.
+# With MQTT for devices, at 127.0.0.1:11883, 21883, 31883:
+#   BRAID_MQTT_LISTENER=0.0.0.0:1883 docker compose up -d
 # With Prometheus (127.0.0.1:9090) and Grafana (127.0.0.1:3000):
 #   docker compose --profile monitoring up -d
 # With both, and a simulated fleet of a million devices; the console is at http://127.0.0.1:19644:
@@ -36,6 +38,8 @@ x-environment: &environment
   BRAID_FALLBACK_STREAM_LISTENER: 0.0.0.0:9645
   # Passed through if they are set.
   BRAID_STREAM_ALLOWED_ORIGINS:
+  BRAID_MQTT_LISTENER:
+  BRAID_MQTT_ROUTES:
   BRAID_MIRROR_SECRET_KEY:
   BRAID_REMOTE_STORAGE_URL:
   BRAID_REMOTE_STORAGE_S3_ENDPOINT:
@@ -47,7 +51,7 @@ services:
   braid-1:
     <<: *node
     hostname: braid-1
-    ports: ["127.0.0.1:19092:9192", "127.0.0.1:19644:9644", "127.0.0.1:19645:9645"]
+    ports: ["127.0.0.1:19092:9192", "127.0.0.1:19644:9644", "127.0.0.1:19645:9645", "127.0.0.1:11883:1883"]
     volumes: ["braid-1:/var/lib/braid"]
     environment:
       <<: *environment
@@ -58,7 +62,7 @@ services:
   braid-2:
     <<: *node
     hostname: braid-2
-    ports: ["127.0.0.1:29092:9192", "127.0.0.1:29644:9644", "127.0.0.1:29645:9645"]
+    ports: ["127.0.0.1:29092:9192", "127.0.0.1:29644:9644", "127.0.0.1:29645:9645", "127.0.0.1:21883:1883"]
     volumes: ["braid-2:/var/lib/braid"]
     environment:
       <<: *environment
@@ -69,7 +73,7 @@ services:
   braid-3:
     <<: *node
     hostname: braid-3
-    ports: ["127.0.0.1:39092:9192", "127.0.0.1:39644:9644", "127.0.0.1:39645:9645"]
+    ports: ["127.0.0.1:39092:9192", "127.0.0.1:39644:9644", "127.0.0.1:39645:9645", "127.0.0.1:31883:1883"]
     volumes: ["braid-3:/var/lib/braid"]
     environment:
       <<: *environment

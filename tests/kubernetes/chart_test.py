@@ -57,6 +57,20 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(objects["ConfigMap/braid-secure"]["data"]["BRAID_LISTENER_SECURITY_PROTOCOL_MAP"], "ADMIN:SSL,STREAM:SSL")
         self.assertNotIn("Service/braid-streams", render("--set=streams=null"))
 
+    def test_mqtt_gets_a_service_and_is_not_exposed_without_authentication(self):
+        exposed = "--set=mqtt.enabled=true,mqtt.type=LoadBalancer"
+        self.assertIn("set security.enabled or streams.keysSecret", helm("template", "braid", CHART, exposed).stderr)
+        self.assertIn("needs an MQTT listener with TLS", helm("template", "braid", CHART, "--set=mqtt.enabled=true,mqtt.deviceCaSecret=ca").stderr)
+        objects = render(exposed, "--set=security.enabled=true,mqtt.deviceCaSecret=ca")
+        self.assertEqual(check.problems(objects), [])
+        self.assertEqual(objects["Service/braid-mqtt"]["spec"]["ports"][0]["port"], 8883)
+        self.assertEqual(objects["ConfigMap/braid"]["data"]["BRAID_LISTENER_NAME_MQTT_SSL_TRUSTSTORE_LOCATION"], "/etc/braid-mqtt/ca.crt")
+        self.assertEqual(objects["ConfigMap/braid-secure"]["data"]["BRAID_LISTENER_SECURITY_PROTOCOL_MAP"], "ADMIN:SSL,MQTT:SSL")
+        objects = render(exposed, "--set=streams.keysSecret=keys")
+        self.assertEqual(objects["ConfigMap/braid"]["data"]["BRAID_MQTT_LISTENER"], "0.0.0.0:1883")
+        self.assertIn("BRAID_STREAM_TOKEN_KEYS_FILE", objects["ConfigMap/braid"]["data"])
+        self.assertNotIn("Service/braid-mqtt", render("--set=mqtt=null"))
+
     def test_values_of_the_guide_enable_every_feature(self):
         values = Path("docs/guides/deploy.md").read_text().partition("```yaml")[2].partition("```")[0]
         objects = render(*[f"--set-json={key}={json.dumps(value)}" for key, value in yaml.safe_load(values).items()])

@@ -89,8 +89,18 @@ streams:
   type: ClusterIP
   annotations: {}
   allowedOrigins: []
-  # A Secret whose entry `keys` is the file from `braid tokens add-key`.
+  # A Secret whose entry `keys` is the file from `braid tokens add-key`. The MQTT listener accepts the same tokens.
   keysSecret: ""
+
+# The listener for devices, behind the Service RELEASE-mqtt. It uses TLS with security.enabled.
+mqtt:
+  enabled: false
+  # The default is 1883, or 8883 with TLS.
+  port: 0
+  type: ClusterIP
+  annotations: {}
+  # A Secret whose entry `ca.crt` is the CA of the devices' certificates. Requires security.enabled.
+  deviceCaSecret: ""
 
 monitoring:
   # A PodMonitor and a PrometheusRule for the Prometheus Operator.

@@ -22,6 +22,11 @@ volumeMounts:
     mountPath: /etc/braid-streams
     readOnly: true
   {{- end }}
+  {{- if (.Values.mqtt).deviceCaSecret }}
+  - name: device-ca
+    mountPath: /etc/braid-mqtt
+    readOnly: true
+  {{- end }}
   {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 envFrom:
   - configMapRef:

@@ -41,3 +41,7 @@ app.kubernetes.io/name: {{ .Release.Name }}
 {{- join "\n" $options }}
 {{- end }}
 {{- end }}
+
+{{- define "braid.mqttPort" -}}
+{{ .Values.security.enabled | ternary 8883 1883 }}
+{{- end }}

@@ -29,7 +29,13 @@
   {{- if and (.streams).enabled (ne (.streams.type | default "ClusterIP") "ClusterIP") (not (or .security.enabled .streams.keysSecret)) }}
     {{- fail (printf "streams.type=%s would expose all topics without authentication; set streams.keysSecret or security.enabled" .streams.type) }}
   {{- end }}
-  {{- if and (or (.streams).keysSecret (.streams).allowedOrigins) (not .streams.enabled) }}
+  {{- if and (.mqtt).enabled (ne (.mqtt.type | default "ClusterIP") "ClusterIP") (not (or .security.enabled (.streams).keysSecret)) }}
+    {{- fail (printf "mqtt.type=%s would expose all devices' messages without authentication; set security.enabled or streams.keysSecret" .mqtt.type) }}
+  {{- end }}
+  {{- if and (.mqtt).deviceCaSecret (not (and .mqtt.enabled .security.enabled)) }}
+    {{- fail "mqtt.deviceCaSecret needs an MQTT listener with TLS; set mqtt.enabled and security.enabled" }}
+  {{- end }}
+  {{- if and (or (and (.streams).keysSecret (not (.mqtt).enabled)) (.streams).allowedOrigins) (not .streams.enabled) }}
     {{- fail "streams.enabled is false, so the other streams values have no effect; set it" }}
   {{- end }}
   {{- if and .security.secretName (not .security.enabled) }}
@@ -40,7 +46,7 @@
   {{- end }}
   {{- range list "node.id" "broker.id" "process.roles" "broker.rack" "log.dir" "log.dirs" "controller.quorum.voters" "remote.storage.url"
       "listeners" "advertised.listeners" "listener.security.protocol.map" "admin.listener" "controller.listener" "raft.listener"
-      "inter.broker.listener" "advertised.inter.broker.listener" "stream.listener" }}
+      "inter.broker.listener" "advertised.inter.broker.listener" "stream.listener" "mqtt.listener" }}
     {{- if hasKey $.Values.config . }}
       {{- fail (printf "config sets %s, which the chart manages; remove the key" .) }}
     {{- end }}

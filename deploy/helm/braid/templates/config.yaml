@@ -20,7 +20,13 @@
   {{- $_ := set $keys "stream.listener" "0.0.0.0:9645" }}
   {{- $_ := set $keys "http.host.names" (printf "%s,%s,%s.svc,%s.svc.cluster.local" $service $qualified $qualified $qualified) }}
   {{- with .Values.streams.allowedOrigins }}{{ $_ := set $keys "stream.allowed.origins" (join "," .) }}{{ end }}
-  {{- if .Values.streams.keysSecret }}{{ $_ := set $keys "stream.token.keys.file" "/etc/braid-streams/keys" }}{{ end }}
+{{- end }}
+{{- if (.Values.streams).keysSecret }}{{ $_ := set $keys "stream.token.keys.file" "/etc/braid-streams/keys" }}{{ end }}
+{{- if (.Values.mqtt).enabled }}{{ $_ := set $keys "mqtt.listener" (print "0.0.0.0:" (include "braid.mqttPort" .)) }}{{ end }}
+{{- if (.Values.mqtt).deviceCaSecret }}
+  {{- $_ := set $keys "listener.name.mqtt.ssl.client.auth" "requested" }}
+  {{- $_ := set $keys "listener.name.mqtt.ssl.truststore.type" "PEM" }}
+  {{- $_ := set $keys "listener.name.mqtt.ssl.truststore.location" "/etc/braid-mqtt/ca.crt" }}
 {{- end }}
 {{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
 # Holds keys of docs/reference/configuration.md as BRAID_<KEY>. Changes take effect when the pods restart.

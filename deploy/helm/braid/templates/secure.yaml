@@ -1,7 +1,7 @@
 {{- if .Values.security.enabled }}
 {{- $keys := dict
     "listeners" (print "SASL_SSL://0.0.0.0:9092" (.Values.gateway.enabled | ternary ",GATEWAY://0.0.0.0:9096" ""))
-    "listener.security.protocol.map" (print "ADMIN:SSL" (.Values.gateway.enabled | ternary ",GATEWAY:SASL_SSL" "") (empty (.Values.streams).enabled | ternary "" ",STREAM:SSL"))
+    "listener.security.protocol.map" (print "ADMIN:SSL" (.Values.gateway.enabled | ternary ",GATEWAY:SASL_SSL" "") (empty (.Values.streams).enabled | ternary "" ",STREAM:SSL") (empty (.Values.mqtt).enabled | ternary "" ",MQTT:SSL"))
     "sasl.enabled.mechanisms" "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN"
     "sasl.initial.users.file" "/etc/braid/users.properties"
     "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"

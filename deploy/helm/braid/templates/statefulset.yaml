@@ -112,6 +112,10 @@ spec:
             - name: streams
               containerPort: 9645
             {{- end }}
+            {{- if (.Values.mqtt).enabled }}
+            - name: mqtt
+              containerPort: {{ include "braid.mqttPort" . }}
+            {{- end }}
             {{- if .Values.gateway.enabled }}
             - name: gateway
               containerPort: 9096
@@ -147,6 +151,11 @@ spec:
           secret:
             secretName: {{ quote . }}
             defaultMode: 0440
+        {{- end }}
+        {{- with (.Values.mqtt).deviceCaSecret }}
+        - name: device-ca
+          secret:
+            secretName: {{ quote . }}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
