@@ -14,6 +14,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-archive</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mqtt</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>

@@ -222,6 +222,26 @@ declare namespace Api {
     shards: Shard[];
   }
 
+  interface MqttSession {
+    owner: string;
+    clientId: string;
+    broker?: number;
+    address?: string;
+    since: number;
+    expirySeconds?: number;
+    subscriptions: number;
+    filters: string[];
+    will: boolean;
+  }
+
+  interface MqttSessionPage extends Page {
+    enabled: boolean;
+    nodeId?: number;
+    connections?: number;
+    storedSessions?: number;
+    sessions: MqttSession[];
+  }
+
   interface Setting {
     key: string;
     value: string | null;

@@ -12,6 +12,7 @@ import { Topic } from './pages/topic.js';
 import { Groups } from './pages/groups.js';
 import { Group } from './pages/group.js';
 import { Queue, Queues } from './pages/queues.js';
+import { Mqtt } from './pages/mqtt.js';
 import { Transaction, Transactions } from './pages/transactions.js';
 import { Schemas } from './pages/schemas.js';
 import { Subject } from './pages/subject.js';
@@ -31,6 +32,7 @@ const SECTIONS = [
   ['Topics', ['topics']],
   ['Groups', ['groups']],
   ['Queues', ['queues']],
+  ['MQTT', ['mqtt']],
   ['Schemas', ['schemas']],
   ['Transactions', ['transactions']],
   ['Rules', ['rules']],
@@ -55,6 +57,8 @@ function page({ parts, query }) {
       return name === undefined ? Groups({ query }) : Group({ key: name, id: name, query });
     case 'queues':
       return name === undefined ? Queues({ query }) : Queue({ key: name, id: name, tab: parts[2], query });
+    case 'mqtt':
+      return Mqtt({ query });
     case 'schemas':
       return name === undefined ? Schemas({ query }) : Subject({ key: name, name, query });
     case 'transactions':

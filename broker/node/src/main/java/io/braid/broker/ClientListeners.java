@@ -255,8 +255,15 @@ final class ClientListeners implements Component {
                             passwords,
                             data.quotas());
         }
-        http = Optional.of(
-                HttpInterface.open(node, data.stored()::stored, passwords, gateway, records, reader, writing));
+        http = Optional.of(HttpInterface.open(
+                node,
+                data.stored()::stored,
+                passwords,
+                gateway,
+                records,
+                reader,
+                writing,
+                mqtt.map(MqttListener::server)));
         registry.open(http.get().admin()::serve);
         if (streams.isPresent()) {
             streams.get().open(http.get(), security.streams(), data.quotas());

@@ -28,6 +28,7 @@ import io.braid.broker.http.api.TimeRoute;
 import io.braid.broker.http.cluster.BalancerRoutes;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.cluster.ErasureRoutes;
+import io.braid.broker.http.cluster.MqttRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.http.durable.StreamRoutes;
 import io.braid.broker.http.group.GroupRoutes;
@@ -44,6 +45,7 @@ import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
 import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.TrafficHistory;
+import io.braid.broker.mqtt.MqttServer;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.schema.HttpTransport;
 import io.braid.broker.schema.RegistryConfig;
@@ -76,7 +78,8 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
             Gateway gateway,
             DataService service,
             SharedReader reader,
-            StreamWriting writing) {
+            StreamWriting writing,
+            Optional<MqttServer> mqtt) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
         RecordSchemas schemas = new RecordSchemas(cluster, node.schemas(), registry(node));
@@ -87,6 +90,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
                 node.metrics().history(),
                 AccessConfig.of(config.values()).enabled(),
                 storedBytes,
+                mqtt,
                 data);
         routes.add(schemas.requiredIdsRoute());
         routes.addAll(new RegistryRoutes(cluster, node.schemas()).routes());
@@ -139,6 +143,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
             TrafficHistory history,
             boolean aclsEnabled,
             Supplier<Map<String, Long>> storedBytes,
+            Optional<MqttServer> mqtt,
             List<Route> data) {
         List<Route> routes = new ArrayList<>();
         routes.add(OpenApiFile.route());
@@ -152,6 +157,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());
+        routes.addAll(new MqttRoutes(cluster, mqtt).routes());
         routes.addAll(new BalancerRoutes(cluster).routes());
         routes.addAll(new StorageRoutes(cluster).routes());
         routes.addAll(new ErasureRoutes(cluster).routes());

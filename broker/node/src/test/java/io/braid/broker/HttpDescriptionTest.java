@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +31,7 @@ class HttpDescriptionTest {
                 null,
                 false,
                 Map::of,
+                Optional.empty(),
                 HttpInterface.dataRoutes(cluster, null, new RecordRoutes(cluster, null, null, null, null)))) {
             routes.put(
                     route.method().toLowerCase(Locale.ROOT) + " " + route.template(),

@@ -44,6 +44,10 @@ final class BraidServer implements AutoCloseable {
         return node.readyLine(0).replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
+    String mqttAddress() {
+        return node.readyLine(0).replaceAll(".* mqtt=([^ ]*) .*", "$1");
+    }
+
     @Override
     public void close() {
         node.close();

@@ -28,6 +28,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,6 +211,7 @@ class ConsoleTest {
                     queues                        | mailers
                     queues/mailers                | jobs:0 at 1
                     queues/mailers/settings       | dlq.jobs
+                    mqtt                          | MQTT is disabled on this node
                     schemas                       | shop.orders-value Protobuf 2
                     schemas/shop.orders-value     | Compatibility BACKWARD
                     schemas/shop.orders-value?compare=1 | - string old = 2; + bool paid = 3;
@@ -250,6 +254,36 @@ class ConsoleTest {
         browser.click("Redrive");
 
         browser.awaitText("Redrove 1 record.");
+    }
+
+    @Test
+    void mqttPageShowsConnectedAndOfflineSessions(@TempDir Path other) throws Exception {
+        try (BraidServer node = BraidServer.start(other, "mqtt.listener", "127.0.0.1:0");
+                var device = new MqttClient("tcp://" + node.mqttAddress(), MARKUP, new MemoryPersistence())) {
+            MqttConnectOptions options = new MqttConnectOptions();
+            options.setCleanSession(false);
+            device.connect(options);
+            device.subscribe("devices/d1/commands/#", 1);
+            browser.connect(node.adminAddress());
+            browser.go("mqtt");
+
+            awaitRows(MARKUP);
+            browser.awaitText("On broker 1");
+            browser.awaitText("devices/d1/commands/#");
+            browser.awaitTexts(".figure:first-child .value", "1");
+            for (int width : new int[] {360, 1280}) {
+                browser.resize(width);
+                browser.awaitFitting(width);
+                browser.screenshot("mqtt sessions " + width);
+            }
+            assertThat(browser.unnamedControls()).isEmpty();
+            device.disconnect();
+            browser.awaitText("Offline");
+            browser.type("OWNER/CLIENT_ID starts with", "nobody");
+            browser.awaitText("No matching sessions");
+        } finally {
+            browser.load("about:blank"); // ends the page's requests to that node
+        }
     }
 
     @Test
