@@ -11,9 +11,12 @@ import io.braid.broker.node.ScatteredKey;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.mqtt.Device;
+import io.braid.broker.node.mqtt.Packets;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.EmptyPools;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders.ConnectBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +124,27 @@ class ClusterRestoreTest {
                     .isEqualTo("7\n7\n");
             assertThat(register(node, "new", "string")).doesNotContainPattern(" id=[123]\\b");
             key.assertHistoryAndAppend(node);
+        }
+    }
+
+    @Test
+    void mqttSessionsRetainedMessagesAndWillsSurvive() throws Exception {
+        String[] mqtt = {"mqtt.listener", "127.0.0.1:0"};
+        String point;
+        ConnectBuilder withWill = Packets.withWill(Packets.clean("online"), "fleet/will", "end");
+        try (var source = TestNode.start(dir.resolve("source"), BackupSupport.settings(store, mqtt));
+                var online = new Device(source.mqttPort()).connect(withWill);
+                var offline = new Device(source.mqttPort()).connect(Packets.persistent("offline"))) {
+            offline.subscribe("fleet/#").disconnect();
+            online.publish(Packets.message("fleet/state", "retained").retained(true));
+            point = BackupSupport.create(source);
+        }
+        try (var restored = restore(point, 1, mqtt);
+                var resumed = new Device(restored.node(1).mqttPort()).connect(Packets.persistent("offline"));
+                var late = new Device(restored.node(1).mqttPort()).connect(Packets.clean("late"))) {
+            assertThat(resumed.receiveUntilEnd()).containsExactly("retained");
+            late.subscribe("fleet/state").publish("fleet/state", "end");
+            assertThat(late.receiveUntilEnd()).containsExactly("retained");
         }
     }
 
@@ -328,13 +352,13 @@ class ClusterRestoreTest {
         }
     }
 
-    private TestCluster<TestNode> restore(String point, int nodes) throws Exception {
+    private TestCluster<TestNode> restore(String point, int nodes, String... settings) throws Exception {
         String brokers =
                 IntStream.rangeClosed(1, nodes).mapToObj(Integer::toString).collect(Collectors.joining(","));
         for (int id = 1; id <= nodes; id++) {
             braid(BackupSupport.restore(store, store, dir.resolve(point).resolve("node-" + id)) + " --set node.id=" + id
                     + " --point " + point + " --cluster-id at-" + point + " --brokers " + brokers);
         }
-        return TestCluster.inThisJvm(dir.resolve(point), nodes, BackupSupport.settings(store));
+        return TestCluster.inThisJvm(dir.resolve(point), nodes, BackupSupport.settings(store, settings));
     }
 }

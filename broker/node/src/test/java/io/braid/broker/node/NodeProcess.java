@@ -109,6 +109,10 @@ public final class NodeProcess implements AutoCloseable {
         return readyLine.replaceAll(".* stream=([^ ]*) .*", "$1");
     }
 
+    public int mqttPort() {
+        return Integer.parseInt(readyLine.replaceAll(".* mqtt=[^ ]*:(\\d+) .*", "$1"));
+    }
+
     /** Sends SIGKILL and waits until the process has exited. */
     public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();

@@ -109,6 +109,10 @@ public final class TestNode implements AutoCloseable {
         return "127.0.0.1:" + port("stream");
     }
 
+    public int mqttPort() {
+        return port("mqtt");
+    }
+
     public BraidNode node() {
         return node;
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Creates certificate files for the loopback address, signed by a dedicated CA. */
@@ -71,6 +72,12 @@ public final class TestStores {
      * @param authority the PEM file with the CA certificate
      */
     public static SSLContext trusting(Path authority) throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trustManagers(authority), null);
+        return context;
+    }
+
+    public static TrustManager[] trustManagers(Path authority) throws Exception {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         try (InputStream file = Files.newInputStream(authority)) {
@@ -79,9 +86,7 @@ public final class TestStores {
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        return trust.getTrustManagers();
     }
 
     /** Returns a PEM file with a key and its certificate. */
