@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +43,7 @@ class TutorialsTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0");
+        node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0", "mqtt.listener", "127.0.0.1:0");
     }
 
     @AfterAll
@@ -74,6 +75,7 @@ class TutorialsTest {
         String python = page.contains("from braid import") ? "python3 -B" : "\"$PYTHON\"";
         String text = page.replace("127.0.0.1:9092", node.bootstrap())
                 .replace("127.0.0.1:9644", node.adminAddress())
+                .replace("'127.0.0.1', 1883", "'127.0.0.1', " + node.mqttPort())
                 .replace("java -cp 'lib/*:broker/target/dist/lib/*'", JAVA)
                 .replace("python3 ", python + " ")
                 .replace("bin/braid", JAVA + " " + Main.class.getName());
@@ -81,6 +83,10 @@ class TutorialsTest {
         assertThat(BLOCK.matcher(text).replaceAll(""))
                 .as("code outside fenced blocks would not be tested")
                 .doesNotContain("\n    ", "```");
+
+        if (page.contains("from paho")) {
+            installPaho();
+        }
 
         String output = "";
         Matcher block = BLOCK.matcher(text);
@@ -103,6 +109,17 @@ class TutorialsTest {
                 default -> throw new AssertionError("mark this block as java, python, sh or text: " + block.group());
             }
         }
+    }
+
+    /** Installs the current release next to the page's programs, because Debian's has an earlier API. */
+    private void installPaho() throws IOException, InterruptedException {
+        String requirements = "../tests/clients/mqtt/requirements.txt";
+        Process pip = new ProcessBuilder(
+                        "python3", "-m", "pip", "install", "--no-compile", "-t", "" + directory, "-r", requirements)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(pip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(pip.waitFor()).as(output).isZero();
     }
 
     private void save(String source) throws IOException {
