@@ -31,6 +31,9 @@ class FuzzTest {
                 "POST /v1/stream",
                 "GET /v1/stream",
                 "HTTP/2",
+                "MQTT SUBACK",
+                "MQTT PUBLISH",
+                "MQTT PUBREC",
                 "configuration file")) {
             assertTrue(
                     fuzzer.coverage().accepted(target) > 0,

@@ -115,6 +115,10 @@ final class FuzzedNode implements AutoCloseable {
         return port("stream", 0);
     }
 
+    int mqttPort() {
+        return port("mqtt", 0);
+    }
+
     private int port(String name, int index) {
         String address = readyLine.replaceAll(".* " + name + "=(\\S+) .*", "$1").split(",", -1)[index];
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));

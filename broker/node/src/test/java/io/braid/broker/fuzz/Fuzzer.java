@@ -38,7 +38,7 @@ final class Fuzzer {
     /** Runs cases from {@code firstCase} on until the pace ends the run or the node exits. Then kills the node and restarts it. */
     void run(long firstCase, Pace pace) throws Exception {
         SteadyClient steady;
-        try (FuzzedNode node = new FuzzedNode(directory, findings)) {
+        try (FuzzedNode node = new FuzzedNode(directory, findings, MqttCases.SETTINGS)) {
             Admin admin = Admin.create(User.STEADY.clientSettings(node));
             try {
                 Resources resources = new Resources(admin);
@@ -53,7 +53,7 @@ final class Fuzzer {
                 findings.add("the node exited", node.lastLogLines());
             }
         }
-        try (FuzzedNode restarted = new FuzzedNode(directory, findings)) {
+        try (FuzzedNode restarted = new FuzzedNode(directory, findings, MqttCases.SETTINGS)) {
             steady.verify(restarted);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             findings.add("the node does not serve its data after a restart", e);
@@ -64,6 +64,7 @@ final class Fuzzer {
             throws Exception {
         HttpCases http = new HttpCases(node, resources, findings, coverage);
         SaslCases sasl = new SaslCases(node, findings, coverage);
+        MqttCases mqtt = new MqttCases(node, findings, coverage);
         FileCases files = new FileCases(directory.resolve("files"), findings, coverage);
         try (KafkaCases kafka = new KafkaCases(node, resources, findings, coverage)) {
             for (long number = firstCase; node.isAlive() && pace.continues(number, steady); number++) {
@@ -89,6 +90,9 @@ final class Fuzzer {
                             http.http2(new Choices(seed, number));
                         }
                         default -> kafka.single(choices, number / 20 * 10 + slot);
+                    }
+                    if (number % 4 == 0) {
+                        mqtt.run(new Choices(seed, number));
                     }
                 } catch (IOException | ExecutionException e) {
                     if (!node.exitsSoon()) {

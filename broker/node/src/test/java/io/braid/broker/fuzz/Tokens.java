@@ -2,6 +2,7 @@ package io.braid.broker.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.braid.broker.token.IssuerKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -85,6 +87,20 @@ final class Tokens {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(STREAM_SECRET.getBytes(UTF_8), mac.getAlgorithm()));
         return signed + "." + choices.string(base64(mac.doFinal(signed.getBytes(UTF_8))));
+    }
+
+    /** Returns a valid token for all fuzzed topics. */
+    static String forMqtt() {
+        return new IssuerKey("app", STREAM_SECRET, User.WEB.login())
+                .sign(Map.of(
+                        "operations",
+                        List.of("read", "write"),
+                        "prefix",
+                        User.PREFIX,
+                        "groups",
+                        List.of(MqttPackets.SHARE_NAME),
+                        "exp",
+                        Instant.now().getEpochSecond() + 600));
     }
 
     private static String base64(byte[] bytes) {

@@ -84,6 +84,7 @@ enum User {
             acls.add(user.allow(AclOperation.DESCRIBE, cluster));
             acls.add(user.allow(AclOperation.DESCRIBE_CONFIGS, cluster));
         }
+        acls.add(WEB.allow(AclOperation.READ, new ResourcePattern(ResourceType.GROUP, "mqtt:", PatternType.PREFIXED)));
         acls.add(OPERATOR.allow(AclOperation.ALL, cluster));
         return acls;
     }
