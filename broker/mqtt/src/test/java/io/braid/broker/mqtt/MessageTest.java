@@ -95,7 +95,7 @@ class MessageTest {
             MqttPublishMessage decoded = decode(encoded);
             assertThat(decoded.content().readableBytes()).isEqualTo(payloadBytes);
             assertThat(Packets.number(decoded.variableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0))
-                    .isEqualTo(100 * payloadBytes);
+                    .isEqualTo(100L * payloadBytes);
         }
     }
 
