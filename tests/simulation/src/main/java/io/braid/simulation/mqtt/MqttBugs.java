@@ -78,6 +78,7 @@ public final class MqttBugs {
 
     private MqttBugs() {}
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The node receives the future.
     private static Object done() {
         return CompletableFuture.completedFuture(null);
     }
