@@ -180,9 +180,10 @@ case $only in
       peers entities overhead keys replicas lz4 cold topics --counts 200
       peers events uncached producers commands lookups --counts 2000
       peers events --counts 2000 --via follower --peers postgres
+      peers mqtt-store mqtt-deliver mqtt-fleet mqtt-sessions --counts 200
     } > "$work/lines"
     "$here/../perf/peers/run.sh" --report "$work/lines" > "$work/tables"
-    [ "$(grep -c ' | Ratio ' "$work/tables")" -eq 14 ] || { cat "$work/tables" >&2; echo "FAIL perf peers --report" >&2; exit 1; }
+    [ "$(grep -c ' | Ratio ' "$work/tables")" -eq 18 ] || { cat "$work/tables" >&2; echo "FAIL perf peers --report" >&2; exit 1; }
     echo "ok: perf peers"
     ;;
 esac

@@ -125,7 +125,7 @@ echo "release check of $commit with seed $seed"
 
 # These variables would make the scripts test less, or test another build.
 unset BRAID BRAID_BUILD CLIENTS FIRST_CASE PLANTS PREVIOUS RATE RUNS
-prepare_machine dockerd:docker.io docker-compose debootstrap iptables nft:nftables /usr/sbin/nginx:nginx openssl unzip pg_ctlcluster:postgresql redis-server
+prepare_machine dockerd:docker.io docker-compose debootstrap iptables nft:nftables /usr/sbin/nginx:nginx openssl unzip pg_ctlcluster:postgresql redis-server /usr/sbin/mosquitto:mosquitto
 BRAID_CDS=now bin/braid version # builds the distribution if necessary
 
 failed=()

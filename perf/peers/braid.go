@@ -23,9 +23,11 @@ type braid struct {
 	settings        map[string]string
 	producerOptions []kgo.Opt
 	eventStore      bool // keeps the default of flush, and serves keys on stream.listener
+	mqtt, fsync     bool // with fsync, flush keeps its default
 	viaFollower     bool
 	storePartitions int // of the stores that are opened next, if they have several
 
+	mqttListeners
 	brokers, apis []string
 	listeners     []string // each node's stream.listener
 	streams       string   // the URL of the streams, with a topic per entity
@@ -50,7 +52,7 @@ func (b *braid) sibling(topic string, settings map[string]string) *braid {
 func (b *braid) configure(s *session, directories []string) (nodes []*process, err error) {
 	var voters []string
 	settings := s.settings
-	if !b.eventStore {
+	if !b.eventStore && !b.fsync {
 		settings = append([]string{"flush=replicated"}, settings...)
 	}
 	for i, directory := range directories {
@@ -71,6 +73,13 @@ func (b *braid) configure(s *session, directories []string) (nodes []*process, e
 			node.command = append(node.command, "--set", "stream.listener="+address(5))
 			b.listeners = append(b.listeners, address(5))
 			b.streams, b.recordBytes = "http://"+address(5)+"/v1/stream/", s.recordBytes
+		}
+		if b.mqtt {
+			port, err := b.addListener(s)
+			if err != nil {
+				return nil, err
+			}
+			node.command = append(node.command, "--set", "mqtt.listener="+loopback(port))
 		}
 		nodes = append(nodes, node)
 	}
@@ -113,6 +122,12 @@ func (b *braid) send(entity string, value []byte, done func(error)) {
 		record.Topic, record.Key = b.topic, []byte(entity)
 	}
 	b.producer.Produce(context.Background(), record, func(_ *kgo.Record, err error) { done(err) })
+}
+
+func (b *braid) storedMessages(ctx context.Context) (int, error) {
+	var topic struct{ Records int }
+	err := b.call(ctx, http.MethodGet, "/"+b.topic, nil, &topic)
+	return topic.Records, err
 }
 
 func (b *braid) routes() []route {

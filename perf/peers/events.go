@@ -25,7 +25,7 @@ const (
 	keysPerRound = 2000
 )
 
-// compareStores prepares Braid and each peer once, and then alternates their rounds. prepare returns the steps of a round.
+// compareStores alternates Braid and the given peers.
 func compareStores(s *session, peers []string, prepare func(*trial) (round func())) error {
 	if s.count < keysPerRound*s.rounds {
 		return fmt.Errorf("%d keys are too few for %d rounds of %s; set --counts to at least %d", s.count, s.rounds, s.scenario, keysPerRound*s.rounds)
@@ -38,10 +38,10 @@ func compareStores(s *session, peers []string, prepare func(*trial) (round func(
 		var err error
 		switch peer {
 		case "postgres":
-			version, err = programVersion("postgres")
+			version, err = programVersion("postgres", "--version")
 			names, databases = append(names, "postgres-"+version), append(databases, &postgres{})
 		case "redis":
-			version, err = programVersion("redis-server")
+			version, err = programVersion("redis-server", "--version")
 			names, databases = append(names, "redis-"+version), append(databases, &redisServer{})
 		case "nats":
 			names, databases = append(names, s.natsName()), append(databases, &jetStream{})
@@ -50,21 +50,15 @@ func compareStores(s *session, peers []string, prepare func(*trial) (round func(
 			return err
 		}
 	}
-	rounds := map[*trial]func(){}
-	var trials []func() *trial
+	var launchers []func() *trial
 	for i, database := range databases {
 		nodes := 1
 		if i == 0 && s.via != "" {
 			nodes = 3
 		}
-		t := s.launchEmpty(names[i], database, nodes)
-		defer t.close()
-		if rounds[t] = prepare(t); t.err != nil {
-			return t.err
-		}
-		trials = append(trials, existing(t))
+		launchers = append(launchers, func() *trial { return s.launchEmpty(names[i], database, nodes) })
 	}
-	return s.eachRound(func(t *trial) { rounds[t]() }, trials...)
+	return s.alternate(launchers, prepare)
 }
 
 func (t *trial) finishFill(datasets ...*dataset) {

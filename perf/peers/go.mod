@@ -3,6 +3,7 @@ module braid/perf/peers
 go 1.27.0
 
 require (
+	github.com/eclipse/paho.mqtt.golang v1.5.2
 	github.com/goccy/go-json v0.12.0
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/nats-io/nats.go v1.56.0

@@ -3,6 +3,7 @@
 //
 // The scenarios (scenarios.go) are sequences of steps (trial.go), which treat every system (braid.go, nats.go) alike.
 // The scenarios in events.go, commands.go and lookups.go use every database as an event store (store.go; keys.go, nats.go, postgres.go, redis.go).
+// The scenarios in mqtt.go and fleet.go connect MQTT devices (mqtt_client.go) to Braid, NATS and Mosquitto.
 package main
 
 import (
@@ -40,7 +41,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.Usage = func() {
 		fmt.Fprint(flags.Output(), "Usage: perf/peers/run.sh [SCENARIO ...] [OPTION ...]\n\nScenarios (default: entities):\n")
 		for _, s := range scenarios {
-			fmt.Fprintf(flags.Output(), "  %-9s %s (count: %s)\n", s.name, s.title, number(float64(s.count)))
+			fmt.Fprintf(flags.Output(), "  %-13s %s (count: %s)\n", s.name, s.title, number(float64(s.count)))
 		}
 		fmt.Fprint(flags.Output(), "\nOptions:\n")
 		flags.PrintDefaults()
@@ -80,7 +81,7 @@ func parseOptions(arguments []string) (*options, error) {
 			return nil
 		})
 	}
-	subset(&o.peers, "peers", []string{"postgres", "redis", "nats"}, "peers of events, uncached and producers")
+	subset(&o.peers, "peers", []string{"postgres", "redis", "nats", "mosquitto"}, "peers of events, uncached, producers and the MQTT scenarios")
 	subset(&o.codecs, "codecs", codecNames, "compression in producers")
 	flags.Func("via", "in events, uncached and producers, give Braid three replicas, and use the `leader` or a follower", func(text string) error {
 		if o.via = text; text != "leader" && text != "follower" {

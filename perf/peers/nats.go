@@ -24,6 +24,9 @@ const (
 
 // jetStream writes and reads with nats.go. Entities are subjects of one file-backed stream.
 type jetStream struct {
+	mqtt, fsync bool // MQTT needs a single node
+
+	mqttListeners
 	servers    []string
 	inFlight   int
 	connection *nats.Conn
@@ -47,7 +50,7 @@ func (j *jetStream) configure(s *session, directories []string) (nodes []*proces
 		routes = append(routes, `"nats://`+loopback(port)+`"`)
 	}
 	syncInterval := syncPeriodically
-	if slices.Contains(s.settings, "flush=group") {
+	if j.fsync || slices.Contains(s.settings, "flush=group") {
 		syncInterval = syncAlways
 	}
 	j.inFlight = s.inFlight
@@ -58,6 +61,13 @@ func (j *jetStream) configure(s *session, directories []string) (nodes []*proces
 		if len(directories) > 1 {
 			config += fmt.Sprintf("server_name: n%d\ncluster { name: peers, listen: %s, routes: [%s] }\n",
 				i+1, loopback(ports[len(directories)+i]), strings.Join(routes, ", "))
+		}
+		if j.mqtt {
+			port, err := j.addListener(s)
+			if err != nil {
+				return nil, err
+			}
+			config += fmt.Sprintf("server_name: n1\nmqtt { listen: %s, js_api_timeout: \"1m\" }\n", loopback(port))
 		}
 		file := filepath.Join(directory, "nats.conf")
 		if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
@@ -124,6 +134,14 @@ func (j *jetStream) send(entity string, value []byte, done func(error)) {
 		return
 	}
 	j.pending <- publication{future, done}
+}
+
+func (j *jetStream) storedMessages(ctx context.Context) (int, error) {
+	stream, err := j.stream.Stream(ctx, "$MQTT_msgs")
+	if err != nil {
+		return 0, err
+	}
+	return int(stream.CachedInfo().State.Msgs), nil
 }
 
 func (j *jetStream) routes() []route {

@@ -92,3 +92,13 @@ func TestTableComparesMediansWithGoals(t *testing.T) {
 		}
 	}
 }
+
+func TestSubscriberRejectsLostRepeatedAndForeignReadings(t *testing.T) {
+	l := &ledger{recordBytes: 100}
+	for name, second := range map[string][]byte{"": l.value(1, 1), "lost": l.value(1, 2), "repeated": l.value(1, 0), "foreign": l.value(0, 1)} {
+		receive := l.inOrder(2)
+		if err := errors.Join(receive("readings/1", l.value(1, 0)), receive("readings/1", second)); (err == nil) != (name == "") {
+			t.Errorf("case %q: got %v", name, err)
+		}
+	}
+}

@@ -214,12 +214,13 @@ func (p *process) evict() (cached float64, err error) {
 }
 
 // programVersion returns the version of an installed server.
-func programVersion(program string) (string, error) {
-	text, err := exec.Command(program, "--version").Output()
-	if err != nil {
-		return "", fmt.Errorf("cannot run %s: %w; install it, or omit it from --peers", program, err)
+func programVersion(program, flag string) (string, error) {
+	text, err := exec.Command(program, flag).Output()
+	version := regexp.MustCompile(`\d+(\.\d+)+`).Find(text)
+	if version == nil { // Mosquitto prints its version with an error status.
+		return "", fmt.Errorf("cannot run %s: %v; install it, or omit it from --peers", program, err)
 	}
-	return string(regexp.MustCompile(`\d+(\.\d+)+`).Find(text)), nil
+	return string(version), nil
 }
 
 // readText returns an empty string for a missing file.

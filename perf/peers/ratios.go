@@ -41,6 +41,16 @@ func codecRows(title, prefix string) (rows []storeRow) {
 	return rows
 }
 
+func publishRows(title string, rate limit) []storeRow {
+	return []storeRow{
+		row(title+" per second", "publishPerS", 1, rate),
+		row("↳ acknowledgment, p99, ms", "publishP99Ms", 1),
+		row("↳ server CPU, µs", "publishCpuMicros", 1),
+		row("↳ server CPU without JIT compilation, µs", "publishWorkMicros", 1),
+		row("↳ client CPU, µs", "publishClientMicros", 1),
+	}
+}
+
 // storeRows has the table of each scenario that compares Braid with several peers.
 var storeRows = map[string][]storeRow{
 	"events": slices.Concat(
@@ -79,6 +89,21 @@ var storeRows = map[string][]storeRow{
 		row("↳ server CPU without JIT compilation, µs", "headerWorkMicros", 1),
 		row("Events and their indexes, MB", "eventBytes", 1e6),
 	},
+	"mqtt-store":   publishRows("Stored messages", limit{natsTitle, 2}),
+	"mqtt-deliver": publishRows("Delivered messages", limit{"Mosquitto", 1}),
+	"mqtt-fleet": {
+		row("Memory per connection, KB", "connectionBytes", 1e3, limit{"", 10}),
+		row("New sessions per second", "connectPerS", 1),
+		row("Devices of the killed node", "displacedDevices", 1),
+		row("↳ until all have reconnected, s", "reconnectedMs", 1e3, limit{"", 10}),
+		row("↳ until all messages have arrived, s", "deliveredMs", 1e3),
+		row("↳ lost messages", "lostMessages", 1, limit{"", 0}),
+	},
+	"mqtt-sessions": slices.Concat(publishRows("Stored messages", limit{"Empty", 0.95}), []storeRow{ // no cost, apart from noise
+		row("Heap of the sessions, MB", "addedHeapBytes", 1e6, limit{"", 100}),
+		row("New sessions per second", "sessionPerS", 1),
+		row("↳ server CPU, µs", "sessionCpuMicros", 1),
+	}),
 	"uncached": {
 		row("Load 3 events, p50, ms", "oneLoadP50Ms", 1),
 		row("↳ read from the disk, KB", "oneLoadDiskBytes", 1e3),
@@ -100,7 +125,11 @@ func storeTable(rows []storeRow, systems [][]result, medians bool) string {
 	for _, rounds := range systems {
 		header = append(header, heading(rounds[0]))
 	}
-	header = append(header, "Ratio to PostgreSQL", "Ratio to the best peer", "Goal")
+	hasPostgres := !strings.HasPrefix(fmt.Sprint(systems[0][0]["scenario"]), "mqtt")
+	if hasPostgres {
+		header = append(header, "Ratio to PostgreSQL")
+	}
+	header = append(header, "Ratio to the best peer", "Goal")
 	text := line(header...) + strings.Repeat("|---", len(header)) + "|\n"
 	for _, r := range rows {
 		isRate := strings.HasSuffix(r.field, "PerS")
@@ -127,15 +156,17 @@ func storeTable(rows []storeRow, systems [][]result, medians bool) string {
 		if math.IsNaN(own) {
 			continue
 		}
-		toPostgres, toBest := "-", "-"
 		if ratio, found := ratios[postgresTitle]; found {
-			toPostgres = number(ratio)
+			cells = append(cells, number(ratio))
+		} else if hasPostgres {
+			cells = append(cells, "-")
 		}
+		toBest := "-"
 		if best != "" {
 			toBest = number(ratios[best]) + " (" + best + ")"
 		}
 		ratios[""] = own
-		text += line(append(cells, toPostgres, toBest, verdicts(r.limits, ratios, isRate))...)
+		text += line(append(cells, toBest, verdicts(r.limits, ratios, isRate))...)
 	}
 	return text + "\n"
 }

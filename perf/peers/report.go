@@ -180,7 +180,8 @@ func title(r result) string {
 }
 
 func heading(r result) string {
-	return strings.NewReplacer("braid", "Braid", "nats-", "NATS ", "postgres-", "PostgreSQL ", "redis-", "Redis ", "unindexed", "Unindexed", "indexed", "Indexed",
+	return strings.NewReplacer("braid", "Braid", "nats-", "NATS ", "postgres-", "PostgreSQL ", "redis-", "Redis ", "mosquitto-", "Mosquitto ", "empty", "Empty node",
+		"unindexed", "Unindexed", "indexed", "Indexed",
 		"beside", "Unindexed, in a shard with an index", "few", "A hundredth of the keys", "many", "All keys").Replace(fmt.Sprint(r["broker"]))
 }
 

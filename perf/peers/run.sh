@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compares Braid with NATS JetStream, PostgreSQL and Redis for a history per entity, with stock Go clients and warm servers.
 # Requires Linux and Go. The scenarios with PostgreSQL and Redis run the installed postgres, initdb and redis-server, and commands needs Python 3.15.
+# The MQTT scenarios run the installed mosquitto and the JDK's jcmd.
 #   perf/peers/run.sh [SCENARIO ...] [--rounds N] [--counts N,...] ... > FILE     --help lists the scenarios and options
 #   perf/peers/run.sh --report FILE                                               prints the tables again
 #   PEERS      the systems to compare with: nats (the default), pulsar, or both. Pulsar needs Maven, and is measured with a topic per
@@ -35,7 +36,7 @@ compare_nats() {
     *" --report"* | *" --help "*) ;;
     *) prepare "nats-$nats" env "GOBIN=$lib.part" go install "github.com/nats-io/nats-server/v2@v$nats" ;;
   esac
-  for programs in /usr/lib/postgresql/*/bin; do PATH+=:$programs; done # Debian keeps the server off the PATH.
+  for programs in /usr/lib/postgresql/*/bin /usr/sbin; do PATH+=:$programs; done # Debian keeps the servers off the PATH.
   PYTHONPATH=$root/clients/python/src "$work/peers" --python-script "$here/python_client.py" --braid "$braid" --nats-server "$lib/nats-server" "$@"
 }
 

@@ -37,6 +37,10 @@ var scenarios = []scenario{
 	{"producers", "Kafka writes, and first reads of keys in 1 MB batches, with fsync, also in PostgreSQL and Redis", 100_000, producers},
 	{"commands", "Transfers between two keys, appends with an id, and the Python client, with fsync, also in PostgreSQL", 100_000, commands},
 	{"lookups", "100 keys by prefix, and ten records by header, also in PostgreSQL", 10_000_000, lookups},
+	{"mqtt-store", "MQTT publishers with QoS 1 and fsync", manyPublishers, mqttStore},
+	{"mqtt-deliver", "MQTT publishers and one wildcard subscriber, with QoS 1 and without fsync, also in Mosquitto", manyPublishers, mqttDeliver},
+	{"mqtt-fleet", "The memory of MQTT connections, also in Mosquitto, and their failover", 15_000, mqttFleet},
+	{"mqtt-sessions", "Offline MQTT sessions, against a node without any", 1_000_000, mqttSessions},
 }
 
 // compare alternates new servers of Braid and NATS. Both receive the same records in the same steps.

@@ -92,6 +92,21 @@ func (s *session) eachRound(measure func(*trial), trials ...func() *trial) (err 
 	return err
 }
 
+// alternate prepares each server once, and then alternates their rounds. prepare returns the steps of a round.
+func (s *session) alternate(launchers []func() *trial, prepare func(*trial) (round func())) error {
+	rounds := map[*trial]func(){}
+	var trials []func() *trial
+	for _, launch := range launchers {
+		t := launch()
+		defer t.close()
+		if rounds[t] = prepare(t); t.err != nil {
+			return t.err
+		}
+		trials = append(trials, existing(t))
+	}
+	return s.eachRound(func(t *trial) { rounds[t]() }, trials...)
+}
+
 func (s *session) print(t *trial) {
 	line := t.figures
 	t.figures = result{}
