@@ -21,9 +21,13 @@ const subscriptions = ({ filters, subscriptions: total }) => [...filters, ...(to
 /** @param {Api.MqttSession} session */
 const expiry = ({ expirySeconds }) => (expirySeconds === undefined ? 'Never' : expirySeconds === 0 ? 'On disconnect' : duration(expirySeconds * 1000));
 
-/** @type {(page: Api.MqttSessionPage, prefix?: string) => Ui.Child} */
-const Sessions = (page, prefix) => [
-  div({ class: 'figures' }, figure(`Connections to node ${page.nodeId}`, count(page.connections)), figure('Sessions at the last count', count(page.storedSessions))),
+/** @type {(page: Api.MqttSessionPage, query: Ui.Query) => Ui.Child} */
+const Sessions = (page, { prefix, after }) => [
+  div(
+    { class: 'figures' },
+    figure(`Connections to node ${page.nodeId}`, count(page.connections)),
+    prefix || after || page.next ? figure('Sessions at the last count', count(page.storedSessions)) : figure('Sessions', count(page.sessions.length)),
+  ),
   List({
     page,
     noun: 'session',
@@ -44,12 +48,12 @@ const Sessions = (page, prefix) => [
   }),
 ];
 
-export const Mqtt = component((/** @type {{ query: Ui.Query }} */ { query: { prefix } }) => {
+export const Mqtt = component((/** @type {{ query: Ui.Query }} */ { query }) => {
   /** @type {Loaded<Api.MqttSessionPage>} */
-  const list = useList(['mqtt', 'sessions'], { prefix }, REFRESH_MS);
+  const list = useList(['mqtt', 'sessions'], { prefix: query.prefix }, REFRESH_MS);
   return [
     h1({ tabIndex: -1 }, 'MQTT'),
     list.data?.enabled !== false && FilterBar(FilterField('OWNER/CLIENT_ID starts with', 'prefix')),
-    loaded(list, (page) => (page.enabled ? Sessions(page, prefix) : Disabled())),
+    loaded(list, (page) => (page.enabled ? Sessions(page, query) : Disabled())),
   ];
 });

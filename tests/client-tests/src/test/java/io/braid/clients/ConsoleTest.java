@@ -270,7 +270,7 @@ class ConsoleTest {
             awaitRows(MARKUP);
             browser.awaitText("On broker 1");
             browser.awaitText("devices/d1/commands/#");
-            browser.awaitTexts(".figure:first-child .value", "1");
+            browser.awaitTexts(".figure .value", "1", "1");
             for (int width : new int[] {360, 1280}) {
                 browser.resize(width);
                 browser.awaitFitting(width);
