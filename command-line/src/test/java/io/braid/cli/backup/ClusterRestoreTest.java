@@ -128,6 +128,7 @@ class ClusterRestoreTest {
     }
 
     @Test
+    @Tag("release")
     void mqttSessionsRetainedMessagesAndWillsSurvive() throws Exception {
         String[] mqtt = {"mqtt.listener", "127.0.0.1:0"};
         String point;
