@@ -136,7 +136,7 @@ record IndexReads(KeyClient client, SeededRandom random) {
                 return Optional.empty();
             }
             for (KeyRecord record : page.get().records()) {
-                KeyedWrite write = topic.onSeen(record.key(), record);
+                KeyedWrite write = topic.onSeenByHeader(record);
                 Long previous = passed.put(write.partition, write.offset);
                 topic.check(
                         write.group().equals(group)

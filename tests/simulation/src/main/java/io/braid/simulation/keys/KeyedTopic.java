@@ -140,20 +140,39 @@ final class KeyedTopic {
         return onSeen(seen);
     }
 
-    /** Checks a record that a read of the index returned, and returns its write. */
+    /** Checks a record that a history or a listing returned, and returns its write. */
     KeyedWrite onSeen(byte[] key, KeyRecord record) {
+        return onSeen(sighting(key, record));
+    }
+
+    /** Like {@link #onSeen}, for a read that can pass an undecided record of the same key with another header. */
+    KeyedWrite onSeenByHeader(KeyRecord record) {
+        return identify(sighting(record.key(), record));
+    }
+
+    private static Sighting sighting(byte[] key, KeyRecord record) {
         String value = record.value() == null ? null : new String(record.value(), StandardCharsets.UTF_8);
-        return onSeen(new Sighting(
+        return new Sighting(
                 new String(key, StandardCharsets.UTF_8),
                 record.partition(),
                 record.offset(),
                 record.timestampMs(),
                 value,
-                record.headers()));
+                record.headers());
     }
 
     /** Checks a record that a reader received, and returns its write. */
     KeyedWrite onSeen(Sighting seen) {
+        KeyedWrite write = identify(seen);
+        for (KeyedWrite earlier : writes(write.key)) {
+            if (earlier.partition == write.partition && earlier.offset >= 0 && earlier.offset <= write.offset) {
+                earlier.decidedUs = Math.min(earlier.decidedUs, nowUs());
+            }
+        }
+        return write;
+    }
+
+    private KeyedWrite identify(Sighting seen) {
         KeyedWrite write = byId.get(idOf(seen));
         check(
                 write != null
@@ -169,11 +188,6 @@ final class KeyedTopic {
             write.transaction.decision = Decision.COMMITTED;
         }
         check(write.isCommitted(), "a read returns only committed records", write::toString);
-        for (KeyedWrite earlier : writes(write.key)) {
-            if (earlier.partition == write.partition && earlier.offset >= 0 && earlier.offset <= write.offset) {
-                earlier.decidedUs = Math.min(earlier.decidedUs, nowUs());
-            }
-        }
         return write;
     }
 
