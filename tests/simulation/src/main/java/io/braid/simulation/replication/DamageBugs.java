@@ -26,11 +26,14 @@ public final class DamageBugs {
                     "an election does not wait for a broker that has started without its volume",
                     SHARD + "AssignedShards.lacksDirectoryOf",
                     false),
-            rare(skipping(
+            rare(new Bug(
                     "tail-not-copied",
-                    "a shard waits for an operator if its newest log has a gap",
-                    REPLICATION + "TailCopies.start",
-                    null)),
+                    "a shard waits for an operator if its newest log has a gap, because no replica completes another",
+                    "none",
+                    cluster -> {
+                        Probes.skip(REPLICATION + "TailCopies.start", null);
+                        skipEntryCopies();
+                    })),
             skipping(
                     "one-replica-suffices",
                     "min.insync.replicas defaults to 1 with three replicas",
@@ -51,11 +54,11 @@ public final class DamageBugs {
                     "a corrupt replica is replaced only as a whole, which needs a replica without any corruption",
                     REPLICATION + "ReplicaRepair.patch",
                     CompletableFuture.completedFuture(false)),
-            rare(skipping(
-                    "no-replacement",
-                    "a replica stays corrupt if no single batch can repair it",
-                    REPLICATION + "ReplicaRepair.replace",
-                    null)),
+            rare(new Bug(
+                    "no-replacement", "a replica stays corrupt if no single batch can repair it", "none", cluster -> {
+                        Probes.skip(REPLICATION + "ReplicaRepair.replace", null);
+                        skipEntryCopies();
+                    })),
             skipping("no-scrub", "only reads find corruption", LOG + "LogScrub.step", false),
             skipping(
                     "corrupt-copy-installed",
@@ -64,6 +67,12 @@ public final class DamageBugs {
                     null));
 
     private DamageBugs() {}
+
+    /** Removes the repairs of entries and segments, which would otherwise stand in for the missing one. */
+    private static void skipEntryCopies() {
+        Probes.skip(REPLICATION + "HoleRepairs.fillAll", CompletableFuture.completedFuture(false));
+        Probes.skip(REPLICATION + "SegmentRebuilds.attempt", CompletableFuture.completedFuture(false));
+    }
 
     /** Adds more data faults, because the usual rate does not expose the bug in a few dozen seeds. */
     private static Bug rare(Bug bug) {
