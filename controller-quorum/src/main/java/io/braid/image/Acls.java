@@ -98,6 +98,15 @@ public final class Acls {
         return new Search(principal, address, operation, type, name).decide();
     }
 
+    /** Like {@link #decide}, but only an ACL with the resource's literal name can allow the operation. */
+    public boolean allowByName(
+            String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
+        ResourceName literal = new ResourceName(type.code(), false, name);
+        return (grant(principal, literal).allows(address, operation)
+                        || grant(WILDCARD_PRINCIPAL, literal).allows(address, operation))
+                && decide(principal, address, operation, type, name) == Verdict.ALLOWED;
+    }
+
     /**
      * Evaluates an operation on all resources of a type with a name prefix, whether or not they exist. A denial for any
      * of them denies the operation. Scans the ACLs of the principal and of the wildcard principal.

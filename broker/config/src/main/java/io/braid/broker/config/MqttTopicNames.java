@@ -6,6 +6,9 @@ import java.util.Optional;
 public final class MqttTopicNames {
     public static final String SESSIONS = "__mqtt_sessions";
 
+    /** Starts the name of each share group that serves a shared subscription. */
+    public static final String GROUP_PREFIX = "mqtt:";
+
     private static final String RETAINED = "__mqtt_retained.";
 
     private MqttTopicNames() {}
@@ -18,6 +21,11 @@ public final class MqttTopicNames {
     /** Reverses {@link #retained}, or returns empty for any other topic. */
     public static Optional<String> sourceOfRetained(String topic) {
         return topic.startsWith(RETAINED) ? Optional.of(topic.substring(RETAINED.length())) : Optional.empty();
+    }
+
+    /** Returns whether the name of such a topic can start with a prefix. */
+    public static boolean hasState(String prefix) {
+        return SESSIONS.startsWith(prefix) || RETAINED.startsWith(prefix) || prefix.startsWith(RETAINED);
     }
 
     public static boolean isState(String topic) {

@@ -17,6 +17,9 @@ public final class ScanPattern {
     private static final List<String> INTERNAL = List.of(
             Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
 
+    /** Starts the names of the MQTT state topics, which a permission on a prefix does not cover. */
+    private static final String MQTT_STATE = "__mqtt_";
+
     private final ClientPattern pattern;
     private final String prefix;
     private final boolean prefixSuffices;
@@ -40,6 +43,7 @@ public final class ScanPattern {
             return Optional.empty();
         }
         if (pattern.instructions() > MAX_SIZE
+                || regex.contains(MQTT_STATE)
                 || (regex.contains("__") && INTERNAL.stream().anyMatch(pattern::matches))) {
             return Optional.empty();
         }
@@ -70,6 +74,9 @@ public final class ScanPattern {
     }
 
     public boolean matches(String topic) {
-        return topic.startsWith(prefix) && (prefixSuffices || pattern.matches(topic)) && !INTERNAL.contains(topic);
+        return topic.startsWith(prefix)
+                && (prefixSuffices || pattern.matches(topic))
+                && !INTERNAL.contains(topic)
+                && !topic.startsWith(MQTT_STATE);
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.config.MqttTopicNames;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -30,9 +31,16 @@ class ScanPatternTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"(", "a{300}", "__.*"})
+    @ValueSource(strings = {"(", "a{300}", "__.*", "__mqtt_.*"})
     void rejectsInvalidLargeAndInternalPatterns(String regex) {
         assertThat(ScanPattern.of(regex)).isEmpty();
+    }
+
+    @Test
+    void matchesNoStateOfMqtt() {
+        assertThat(List.of(MqttTopicNames.SESSIONS, MqttTopicNames.retained("a"), "mqtt.messages"))
+                .filteredOn(ScanPattern.of(".*").orElseThrow()::matches)
+                .containsExactly("mqtt.messages");
     }
 
     @Test

@@ -51,17 +51,12 @@ final class AclAuthorizer implements Authorizer {
                 || allows(acls.get().decide(principal, address(caller), operation, type, name));
     }
 
-    /** These topics have the data of other topics, and wills that act for other users. They are never open by default. */
+    /** These topics have the data of other topics, and wills that act for other users. No default, wildcard or prefix opens them. */
     private boolean allowsMqttState(Caller caller, AclOperation operation, String topic) {
         return operation != AclOperation.WRITE
                 && acls.get()
-                                .decide(
-                                        caller.principal().toString(),
-                                        address(caller),
-                                        operation,
-                                        ResourceType.TOPIC,
-                                        topic)
-                        == Acls.Verdict.ALLOWED
+                        .allowByName(
+                                caller.principal().toString(), address(caller), operation, ResourceType.TOPIC, topic)
                 && MqttTopicNames.sourceOfRetained(topic)
                         .map(source -> allowsOnTopic(caller, operation, source))
                         .orElse(true);
@@ -70,6 +65,12 @@ final class AclAuthorizer implements Authorizer {
     @Override
     public boolean allowsOnPrefix(Caller caller, AclOperation operation, ResourceType type, String prefix) {
         String principal = caller.principal().toString();
+        if (type == ResourceType.TOPIC
+                && !prefix.isEmpty()
+                && MqttTopicNames.hasState(prefix)
+                && operation != AclOperation.DESCRIBE) {
+            return superUsers.contains(principal);
+        }
         return superUsers.contains(principal)
                 || allows(acls.get().decideOnPrefix(principal, address(caller), operation, type, prefix));
     }
