@@ -35,19 +35,27 @@ public final class QueueDefaults {
             QueueKeys.ISOLATION_LEVEL.name(), "read_committed",
             QueueKeys.RETRY_BACKOFF_MS.name(), "1000");
 
+    /** Shared subscriptions, like all others, deliver only committed records. */
+    private static final Map<String, String> OF_MQTT = Map.of(QueueKeys.ISOLATION_LEVEL.name(), "read_committed");
+
     private QueueDefaults() {}
 
     /** Returns the values that replace the defaults of {@link QueueKeys} for a group. */
     public static Map<String, String> of(ClusterImage image, String group) {
+        if (hasBraidWorkers(image, group)) {
+            return OF_BRAID_WORKERS;
+        }
+        return group.startsWith(MqttTopicNames.GROUP_PREFIX) ? OF_MQTT : Map.of();
+    }
+
+    private static boolean hasBraidWorkers(ClusterImage image, String group) {
         return image.config(ConfigResourceType.QUEUE_SUBSCRIPTIONS, resourceOf(group))
-                        .containsKey(WORKERS_KEY)
-                ? OF_BRAID_WORKERS
-                : Map.of();
+                .containsKey(WORKERS_KEY);
     }
 
     /** Returns the change that gives a group the defaults of Braid's workers, or empty if it would change no setting. */
     public static Optional<ConfigChange> forBraidWorker(ClusterImage image, String group) {
-        return of(image, group).isEmpty()
+        return !hasBraidWorkers(image, group)
                         && !image.config(ConfigResourceType.GROUP, group)
                                 .keySet()
                                 .containsAll(OF_BRAID_WORKERS.keySet())

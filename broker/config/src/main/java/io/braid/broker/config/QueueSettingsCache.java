@@ -13,7 +13,7 @@ public final class QueueSettingsCache {
     private final ConfigValues node;
     private final Map<Inputs, QueueSettings> byOverrides = new ConcurrentHashMap<>();
 
-    private record Inputs(Map<String, String> overrides, boolean braidWorkers) {}
+    private record Inputs(Map<String, String> overrides, Map<String, String> defaults) {}
 
     /** @param node the broker's static values; none of the defaults of {@link QueueSettings} is dynamic */
     public QueueSettingsCache(ConfigValues node) {
@@ -24,7 +24,7 @@ public final class QueueSettingsCache {
     public QueueSettings of(ClusterImage image, String group) {
         Map<String, String> overrides = image.config(ConfigResourceType.GROUP, group);
         Map<String, String> defaults = QueueDefaults.of(image, group);
-        Inputs inputs = new Inputs(overrides, !defaults.isEmpty());
+        Inputs inputs = new Inputs(overrides, defaults);
         QueueSettings known = byOverrides.get(inputs);
         if (known == null) {
             Map<String, String> values = new HashMap<>(defaults);
