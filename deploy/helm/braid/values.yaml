@@ -90,6 +90,7 @@ streams:
   annotations: {}
   allowedOrigins: []
   # A Secret whose entry `keys` is the file from `braid tokens add-key`. The MQTT listener accepts the same tokens.
+  # A device's token needs `keyPrefix` or `keys`, or it covers all devices.
   keysSecret: ""
 
 # The listener for devices, behind the Service RELEASE-mqtt. It uses TLS with security.enabled.

@@ -54,7 +54,7 @@ public final class MqttKeys {
             "mqtt.device.filters",
             ConfigType.setOf("a list of MQTT topic filters", ConfigType.checked(MqttKeys::isFilter)),
             "devices/{name}/#",
-            "The MQTT topics that a device may use. `{name}` stands for the common name of its certificate, or the subject of its token.");
+            "The MQTT topics that a device with a client certificate may use. `{name}` stands for the certificate's common name.");
 
     public static final ConfigKey<Integer> DEVICE_MAX_SESSIONS = key(
             "mqtt.device.max.sessions",

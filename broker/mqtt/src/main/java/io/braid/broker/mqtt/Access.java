@@ -24,7 +24,7 @@ import org.apache.kafka.common.utils.Utils;
  * @param identity the user whose ACLs and quotas apply
  * @param owner the party to which the client's sessions belong
  * @param device the name of a device, or empty
- * @param confinement the filters outside of which a device has no access
+ * @param confinement the filters outside of which a device with a certificate has no access
  * @param quota present for a device
  */
 record Access(

@@ -111,7 +111,9 @@ final class ConnectRequest {
                 header.isWillRetain(),
                 Stream.of(willHeaders)
                         .map(one -> new WillHeader(one.key(), one.value()))
-                        .toList());
+                        .toList(),
+                worker.runtime.wallMs());
+        worker.messages.checkSize(will, topic);
         return (will.retain() && will.payload().length > 0
                         ? worker.messages.checkRetainedLimit(access, topic, will.name())
                         : Worker.done())

@@ -1,6 +1,7 @@
 package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.operations.RequestSender;
 import io.braid.broker.reader.Page;
 import io.braid.broker.reader.Subscription;
 import io.braid.image.TopicImage;
@@ -8,6 +9,7 @@ import io.braid.protocol.cursor.Position;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Follows one topic for the connections of one user on one event loop, and offers each record to the matching feeds. Owned by that loop. */
@@ -23,6 +28,7 @@ import org.apache.kafka.common.record.internal.Record;
 final class Hub {
     private static final long WAIT_MS = 60_000;
     private static final long SYNC_TIMEOUT_MS = 30_000;
+    private static final int LIST_OFFSETS_VERSION = 7;
 
     private record Barrier(Map<Integer, Position> ends, CompletableFuture<Void> reached, long deadlineMs) {}
 
@@ -62,6 +68,37 @@ final class Hub {
 
     long[] offsets() {
         return Stream.of(positions).mapToLong(Position::offset).toArray();
+    }
+
+    /** Returns the position of the first record at or after a time. The hub must have synced. */
+    CompletableFuture<StoredFeed> positionAt(long timestampMs) {
+        long[] offsets = offsets();
+        var wanted = new ListOffsetsRequestData.ListOffsetsTopic().setName(topic.name());
+        for (int partition = 0; partition < offsets.length; partition++) {
+            wanted.partitions()
+                    .add(new ListOffsetsRequestData.ListOffsetsPartition()
+                            .setPartitionIndex(partition)
+                            .setTimestamp(timestampMs));
+        }
+        var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(wanted));
+        return worker.services
+                .requests()
+                .send(worker.sender(user), request, LIST_OFFSETS_VERSION, 0)
+                .thenApply(reply -> {
+                    for (var found : ((ListOffsetsResponseData) reply.body())
+                            .topics()
+                            .get(0)
+                            .partitions()) {
+                        RequestSender.check(found.errorCode(), null);
+                        if (found.offset() >= 0) {
+                            offsets[found.partitionIndex()] = Math.min(offsets[found.partitionIndex()], found.offset());
+                        }
+                    }
+                    return new StoredFeed(
+                            topic.id(),
+                            LongStream.of(offsets).boxed().toList(),
+                            Collections.nCopies(offsets.length, Position.NO_EPOCH));
+                });
     }
 
     void add(Feed feed) {

@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -128,24 +130,33 @@ public record Logins(
         }
         TokenScope scope = token.scope().get();
         Principal user = token.issuer().principal();
-        // A renewed token must find its sessions, so the keys stand in for a missing subject.
         String owner = token.subject()
                 .map(subject -> Access.owner("token", user.name(), subject))
-                .orElseGet(() -> Access.owner(
-                        "scope",
-                        user.name(),
-                        UUID.nameUUIDFromBytes(Utils.utf8(scope.keyPrefix() + "\0" + String.join("\0", scope.keys())))
-                                .toString()));
-        Optional<List<TopicFilter>> filters =
-                token.subject().filter(any -> !scope.limitsKeys()).flatMap(this::confinement);
+                .orElseGet(() -> Access.owner("scope", user.name(), digest(scope)));
+        // Only the token's keys confine its holder, because stream.listener accepts the same token.
         return new Access(
                 token.issuer(),
                 from,
                 owner,
                 token.subject().orElse(""),
-                filters,
+                Optional.empty(),
                 token.scope(),
-                quota(user, owner).filter(any -> filters.isPresent() || scope.limitsKeys()));
+                scope.limitsKeys() ? quota(user, owner) : Optional.empty());
+    }
+
+    /** Stands in for a missing subject, so that a renewed token finds its sessions, and a token with another scope does not. */
+    private static String digest(TokenScope scope) {
+        String claims = Stream.<Stream<?>>of(
+                        scope.operations().stream(),
+                        scope.topics().stream(),
+                        scope.prefix().stream(),
+                        scope.keys().stream(),
+                        scope.keyPrefix().stream(),
+                        scope.groups().stream())
+                .map(claim ->
+                        Access.owner(claim.map(value -> "=" + value).sorted().toArray(String[]::new)))
+                .collect(Collectors.joining("/"));
+        return UUID.nameUUIDFromBytes(Utils.utf8(claims)).toString();
     }
 
     private Optional<HolderQuotas.Holder> quota(Principal user, String owner) {

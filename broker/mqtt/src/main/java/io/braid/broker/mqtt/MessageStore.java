@@ -37,6 +37,7 @@ import org.apache.kafka.common.utils.Utils;
 /** Appends messages, and maintains the retained ones. Owned by its worker's loop. */
 final class MessageStore {
     private static final int ID_BYTES = 2 * Long.BYTES;
+    private static final List<String> RESERVED = List.of("$SYS", "$share");
 
     /** A record for a topic, and whether it is also retained. */
     record Entry(SimpleRecord record, boolean retain) {}
@@ -48,6 +49,9 @@ final class MessageStore {
     }
 
     TopicImage topicOf(String name) {
+        if (name.startsWith("$") && RESERVED.contains(TopicFilter.levels(name)[0])) {
+            throw Reason.INVALID_NAME.because("'" + name + "' is reserved; publish to a name outside $SYS and $share");
+        }
         String topic = worker.server.routes.topicOf(name);
         if (topic.isEmpty()) {
             throw Reason.INVALID_NAME.because("no topic accepts '" + name + "'; see mqtt.routes");
@@ -189,28 +193,43 @@ final class MessageStore {
                 });
     }
 
+    private static SimpleRecord recordOf(Will will, long timestampMs) {
+        return new SimpleRecord(
+                timestampMs,
+                Utils.utf8(will.name()),
+                will.payload(),
+                will.headers().stream()
+                        .map(header -> new RecordHeader(header.name(), header.value()))
+                        .toArray(Header[]::new));
+    }
+
+    /** Throws if a topic would reject a will for its size, which its client could no longer learn. */
+    void checkSize(Will will, TopicImage topic) {
+        int bytes = DefaultRecordBatch.sizeInBytes(List.of(recordOf(will, 0)));
+        int limit = worker.settings(topic).maxMessageBytes();
+        if (bytes > limit) {
+            throw Reason.NOT_ACCEPTED.because("the will has " + bytes + " bytes, but max.message.bytes of topic "
+                    + topic.name() + " is " + limit + "; shorten the will, or raise the limit");
+        }
+    }
+
     /** Stores a will at most once. Fails only if a retry can help. */
     CompletableFuture<Void> publish(Will will) {
         return Worker.attempt(() -> {
                     TopicImage topic = topicOf(will.name());
+                    if (ErasedWills.isCanceled(worker.image().erasures(), topic.name(), will)) {
+                        throw Reason.NOT_ACCEPTED.because("an erasure has canceled the will");
+                    }
                     Principal user = new Principal(will.userType(), will.user());
                     InetAddress host =
                             NetUtil.createInetAddressFromIpAddressString(NetUtil.bytesToIpAddress(will.host()));
                     Caller caller = Access.ofUser(Identity.permanent(user), new InetSocketAddress(host, 0))
                             .authorize(worker.services.authorizer(), AclOperation.WRITE, topic);
-                    byte[] key = Utils.utf8(will.name());
-                    SimpleRecord record = new SimpleRecord(
-                            worker.runtime.wallMs(),
-                            key,
-                            will.payload(),
-                            will.headers().stream()
-                                    .map(header -> new RecordHeader(header.name(), header.value()))
-                                    .toArray(Header[]::new));
                     return store(
                             worker.sender(caller),
                             topic,
-                            partitionOf(topic, key, will.partition()),
-                            List.of(new Entry(record, will.retain())),
+                            partitionOf(topic, Utils.utf8(will.name()), will.partition()),
+                            List.of(new Entry(recordOf(will, worker.runtime.wallMs()), will.retain())),
                             Optional.of(id(will.id(), 0)));
                 })
                 .thenRun(worker.counters.wills::increment)

@@ -30,6 +30,9 @@ final class MqttTopics {
             "message.timestamp.type", "CreateTime",
             "max.message.bytes", Integer.toString(Fetched.MAX_BYTES));
 
+    /** The partitioner rejects added partitions, which would reorder the messages of a name. */
+    private static final Map<String, String> MESSAGES = Map.of("key.index", "true", "key.partitioner", "murmur2");
+
     private final MqttServices services;
     private final List<String> names = new ArrayList<>(List.of(MqttTopicNames.SESSIONS));
     private CompletableFuture<?> creating = CompletableFuture.completedFuture(null); // guarded by this
@@ -76,7 +79,7 @@ final class MqttTopics {
                 .create(
                         name,
                         name.equals(MqttTopicNames.SESSIONS) ? SESSION_PARTITIONS : 1,
-                        MqttTopicNames.isState(name) ? STATE : Map.of("key.index", "true"))
+                        MqttTopicNames.isState(name) ? STATE : MESSAGES)
                 .thenAccept(result -> {
                     if (!result.ok() && result.error() != Errors.TOPIC_ALREADY_EXISTS) {
                         throw Reason.BUSY.because("cannot create topic " + name + ": " + result.message());

@@ -3,6 +3,7 @@ package io.braid.broker.mqtt;
 import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.MqttTopicNames;
 import io.braid.image.BrokerImage;
+import io.braid.image.Erasure;
 import io.braid.protocol.limit.RetryDelay;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -12,10 +13,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /** One connection's ownership of a session: its claim, its writes and its release. Owned by the connection's event loop. */
 final class Session {
-    static final Subscribed NO_SUBSCRIPTIONS = new Subscribed(List.of(), Map.of(), List.of());
+    static final Subscribed NO_SUBSCRIPTIONS = new Subscribed(List.of(), Map.of(), List.of(), 0);
 
     private static final Received NOTHING_RECEIVED = new Received(0, Map.of());
 
@@ -75,6 +77,23 @@ final class Session {
 
     /** Takes the session from any other connection. Call {@link #release} even if this fails. */
     CompletableFuture<Void> claim(boolean cleanStart) {
+        if (!worker.server.owners.containsKey(key)) {
+            return takeOver(cleanStart);
+        }
+        // A rejected client must not close the current connection. The claim repeats a check that has no result.
+        return store.load(key)
+                .thenCompose(old -> admit(old, cleanStart))
+                .handle((kept, cause) -> {
+                    if (cause != null && !Rejection.of(cause).isTemporary()) {
+                        throw Rejection.of(cause);
+                    }
+                    requireClient();
+                    return kept;
+                })
+                .thenCompose(admitted -> takeOver(cleanStart));
+    }
+
+    private CompletableFuture<Void> takeOver(boolean cleanStart) {
         Session local = worker.server.owners.put(key, this);
         CompletableFuture<Void> free = Worker.done();
         if (local != null) {
@@ -109,23 +128,27 @@ final class Session {
                                 .thenCompose(paused -> claim(null, cleanStart, deadlineMs, attempts + 1)));
     }
 
-    private CompletableFuture<SessionStore.Stored> replace(SessionStore.Stored old, boolean cleanStart) {
-        long nowMs = worker.runtime.wallMs();
-        Optional<SessionState> kept = old.state().filter(state -> !cleanStart && survives(state, nowMs));
+    /** Returns the state that the client would resume, and fails if it may not have the session. */
+    private CompletableFuture<Optional<SessionState>> admit(SessionStore.Stored old, boolean cleanStart) {
+        Optional<SessionState> kept =
+                old.state().filter(state -> !cleanStart && survives(state, worker.runtime.wallMs()));
         kept.ifPresent(state -> connection.subscriptions.checkResumable(state.subscribed()));
         boolean adds = isPersistent()
                 && old.state().filter(state -> state.expirySeconds() > 0).isEmpty();
-        return (adds ? checkSessionLimit() : Worker.done())
-                .thenCompose(allowed -> old.state()
-                                .filter(state -> owesWill(state, kept.isPresent(), nowMs))
-                                .isEmpty()
-                        ? CompletableFuture.completedFuture(old)
-                        : publishWill(old))
-                .thenCompose(latest -> {
-                    requireClient();
-                    resumed = kept.isPresent();
-                    return store.write(latest, Optional.of(connectedState(kept)));
-                });
+        return (adds ? checkSessionLimit() : Worker.done()).thenApply(allowed -> kept);
+    }
+
+    private CompletableFuture<SessionStore.Stored> replace(SessionStore.Stored old, boolean cleanStart) {
+        return admit(old, cleanStart).thenCompose(kept -> {
+            boolean owes = old.state()
+                    .filter(state -> owesWill(state, kept.isPresent(), worker.runtime.wallMs()))
+                    .isPresent();
+            return (owes ? publishWill(old) : CompletableFuture.completedFuture(old)).thenCompose(latest -> {
+                requireClient();
+                resumed = kept.isPresent();
+                return store.write(latest, Optional.of(connectedState(kept)));
+            });
+        });
     }
 
     /** A client that has given up may already have a newer connection. */
@@ -212,6 +235,22 @@ final class Session {
         }
     }
 
+    /** Receives an erasure of this session's key, on any thread. No write may follow, because it would bring the session back. */
+    void onErasure(Erasure erasure) {
+        worker.post(() -> {
+            if (stored != null
+                    && erasure.target(stored.version().topicId())
+                            .filter(target -> claimOffset
+                                    < target.endOffset(worker.topic(MqttTopicNames.SESSIONS)
+                                            .keyPlacement()
+                                            .partitionOf(Utils.utf8(key))))
+                            .isPresent()) {
+                failure = Reason.TAKEN_OVER.because("the session was erased; reconnect to start a new one");
+                connection.close(failure);
+            }
+        });
+    }
+
     private void checkOwner() {
         if (foreignOffset > claimOffset) {
             onTakenOver();
@@ -286,10 +325,11 @@ final class Session {
                         .thenCompose(paused -> write(state, deadlineMs, attempts + 1)));
     }
 
-    /** A replaced leader can return a record from before the claim. */
+    /** A replaced leader can return a record from before the claim. A log that includes the claim lacks it only after an erasure. */
     private Rejection notMine(SessionStore.Stored latest) {
         return latest.version().topicId().equals(stored.version().topicId())
                         && latest.version().offset() < claimOffset
+                        && latest.endOffset() <= claimOffset
                 ? Reason.BUSY.because("the leader of the session is behind")
                 : takenOver();
     }

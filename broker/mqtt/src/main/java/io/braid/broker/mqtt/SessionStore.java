@@ -26,8 +26,12 @@ final class SessionStore {
 
     private static final byte FORMAT = 0;
 
-    /** The latest record of a key. */
-    record Stored(String key, KeyVersion version, Optional<SessionState> state) {}
+    /**
+     * The latest record of a key.
+     *
+     * @param endOffset the offset below which the key has no later record
+     */
+    record Stored(String key, KeyVersion version, Optional<SessionState> state, long endOffset) {}
 
     private final Worker worker;
 
@@ -80,7 +84,8 @@ final class SessionStore {
                                 .version()
                                 .orElseThrow(() -> Reason.BUSY.because("the keys of " + MqttTopicNames.SESSIONS
                                         + " have no version; delete that topic, so that the brokers create it")),
-                        result.page().records().stream().findFirst().flatMap(record -> decode(record.value()))));
+                        result.page().records().stream().findFirst().flatMap(record -> decode(record.value())),
+                        result.page().lastStableOffset()));
     }
 
     /** Replaces or deletes a record. After a failure, the write may still have happened. */
@@ -109,7 +114,11 @@ final class SessionStore {
                                             result.message(), result.error().message()));
                         }
                         long timestampMs = result.logAppendTimeMs() >= 0 ? result.logAppendTimeMs() : nowMs;
-                        return new Stored(old.key(), old.version().withRecord(result.baseOffset(), timestampMs), state);
+                        return new Stored(
+                                old.key(),
+                                old.version().withRecord(result.baseOffset(), timestampMs),
+                                state,
+                                result.baseOffset() + 1);
                     });
         });
     }

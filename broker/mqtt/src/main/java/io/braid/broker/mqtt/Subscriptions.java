@@ -3,6 +3,7 @@ package io.braid.broker.mqtt;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -17,7 +18,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +56,7 @@ final class Subscriptions {
     private final Map<String, Feed> feeds = new TreeMap<>();
     private final List<SharedFeed> shared = new ArrayList<>(0);
     private final ArrayDeque<RetainedMessages> retained = new ArrayDeque<>(0);
+    private final long createdMs;
     private long heapBytes;
 
     /** Whether a SUBACK is outstanding, which must precede the retained messages. */
@@ -69,6 +70,7 @@ final class Subscriptions {
     Subscriptions(Connection connection) {
         this.connection = connection;
         this.worker = connection.worker;
+        this.createdMs = worker.runtime.wallMs();
     }
 
     /** Validates and authorizes a subscription. */
@@ -82,7 +84,7 @@ final class Subscriptions {
                 throw Reason.INVALID_FILTER.because("'" + text + "' is not of the form $share/NAME/FILTER");
             }
             entry.share = parts[0];
-            entry.group = "mqtt:" + Access.owner(parts[0]) + ":" + parts[1];
+            entry.group = MqttTopicNames.GROUP_PREFIX + Access.owner(parts[0]) + ":" + parts[1];
             text = parts[1];
         }
         entry.filter = new TopicFilter(text);
@@ -123,26 +125,33 @@ final class Subscriptions {
         List<Entry> all =
                 stored.filters().stream().map(filter -> parse(filter.options())).toList();
         all.forEach(this::register);
-        return prepare(all).thenRun(() -> {
-            connection.outbox.resume(stored.inFlight());
-            feeds.forEach((topic, feed) ->
-                    Optional.ofNullable(stored.feeds().get(topic)).ifPresent(feed::resume));
-            for (int i = 0; i < all.size(); i++) {
-                StoredFilter filter = stored.filters().get(i);
-                start(all.get(i), feed -> storedStarts(filter, stored.feeds().get(feed.hub.topic.name()), feed));
-                if (filter.awaitsRetained()) {
-                    sendRetained(all.get(i));
-                }
-            }
-        });
+        Map<String, StoredFeed> positions = new TreeMap<>(stored.feeds());
+        return prepare(all)
+                .thenCompose(prepared -> findRerouted(positions, stored.routedMs()))
+                .thenRun(() -> {
+                    connection.outbox.resume(stored.inFlight());
+                    feeds.forEach((topic, feed) -> feed.resume(positions.get(topic)));
+                    for (int i = 0; i < all.size(); i++) {
+                        StoredFilter filter = stored.filters().get(i);
+                        start(all.get(i), feed -> storedStarts(filter, positions.get(feed.hub.topic.name()), feed));
+                        if (filter.awaitsRetained()) {
+                            sendRetained(all.get(i));
+                        }
+                    }
+                });
     }
 
-    /** @param position null if the routes have changed since */
+    /** Adds a position for each topic to which the routes have moved names since a time. */
+    private CompletableFuture<?> findRerouted(Map<String, StoredFeed> positions, long sinceMs) {
+        return Futures.all(feeds.values().stream()
+                .map(feed -> feed.hub)
+                .filter(hub -> !positions.containsKey(hub.topic.name()))
+                .map(hub -> hub.positionAt(sinceMs).thenAccept(found -> positions.put(hub.topic.name(), found)))
+                .toList());
+    }
+
     private static long[] storedStarts(StoredFilter filter, StoredFeed position, Feed feed) {
         TopicImage topic = feed.hub.topic;
-        if (position == null) {
-            return feed.hub.offsets();
-        }
         List<Long> starts = MqttTopics.isSame(topic, position.topicId())
                 ? filter.starts().getOrDefault(topic.name(), List.of())
                 : List.of();
@@ -175,7 +184,7 @@ final class Subscriptions {
                 filters.add(new StoredFilter(entry.options, awaiting.contains(entry.options.text()), starts));
             }
         }
-        return new Subscribed(filters, positions, connection.outbox.snapshot());
+        return new Subscribed(filters, positions, connection.outbox.snapshot(), createdMs);
     }
 
     CompletableFuture<Void> subscribe(MqttSubscribeMessage packet) {

@@ -4,6 +4,8 @@ import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
+import io.braid.image.Erasures;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyListPosition;
 import io.braid.protocol.keys.KeyListQuery;
@@ -20,8 +22,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Finishes the sessions that have no connection: it publishes their wills, and deletes the expired ones. Every node does so, and
- * conditional appends keep them from conflicting. Owned by its worker's loop.
+ * Finishes the sessions that have no connection: it publishes their wills, and deletes the expired ones. It also applies erasures
+ * to sessions and wills. Every node does so, and conditional appends keep them from conflicting. Owned by its worker's loop.
  */
 final class Sweeper {
     private static final long RETRY_MS = 1_000;
@@ -41,6 +43,11 @@ final class Sweeper {
     private final Worker worker;
     private final Map<String, Reminder> reminders = new HashMap<>();
     private List<Uuid> running = List.of();
+
+    /** The erasures whose wills no sweep has removed yet. They keep their hashes here, even once they are complete. */
+    private final List<Erasure> unswept = new ArrayList<>();
+
+    private Erasures seen = Erasures.NONE;
     private long nextSweepMs = Long.MIN_VALUE;
     private boolean sweeping;
 
@@ -55,8 +62,11 @@ final class Sweeper {
                 .isPresent();
     }
 
-    /** Starts a sweep if one is due, or if the set of running brokers has changed. */
+    /** Starts a sweep if one is due, if the set of running brokers has changed, or if an erasure may cancel wills. */
     void poll() {
+        Erasures erasures = worker.image().erasures();
+        erasures.forEachStart(seen, this::onErasure);
+        seen = erasures;
         if (sweeping) {
             return;
         }
@@ -65,23 +75,62 @@ final class Sweeper {
                 .map(BrokerImage::incarnation)
                 .toList();
         long startMs = worker.runtime.monotonicMs();
-        if (now.equals(running) && startMs < nextSweepMs) {
+        if (now.equals(running) && startMs < nextSweepMs && unswept.isEmpty()) {
             return;
         }
         running = now;
         sweeping = true;
-        var unused = sweep(Optional.empty(), 0).whenComplete((count, failure) -> {
+        List<Erasure> applied = List.copyOf(unswept);
+        var unused = sweep(applied, Optional.empty(), 0).whenComplete((count, failure) -> {
             long endMs = worker.runtime.monotonicMs();
             sweeping = false;
             nextSweepMs = endMs;
             if (failure == null) {
+                unswept.subList(0, applied.size()).clear();
                 worker.counters.sessions.set(count);
                 nextSweepMs += Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (endMs - startMs)));
             }
         });
     }
 
-    private CompletableFuture<Long> sweep(Optional<KeyListPosition> after, long counted) {
+    private void onErasure(Erasure erasure) {
+        if (erasure.scope().contains(MqttTopicNames.SESSIONS)) {
+            worker.server.owners.forEach((key, session) -> {
+                if (ErasedWills.covers(erasure, MqttTopicNames.SESSIONS, key)) {
+                    session.onErasure(erasure);
+                }
+            });
+        }
+        if (worker.server.routes.topics().stream().anyMatch(erasure.scope()::contains)) {
+            unswept.add(erasure);
+        }
+    }
+
+    private boolean hasErasedWill(SessionState state, List<Erasure> erasures) {
+        return state.will()
+                .filter(will -> erasures.stream()
+                        .anyMatch(erasure ->
+                                ErasedWills.cancels(erasure, worker.server.routes.topicOf(will.name()), will)))
+                .isPresent();
+    }
+
+    /** Also ends the session's connection, whose next write would restore the will. */
+    private CompletableFuture<Void> removeErasedWill(String key, List<Erasure> erasures) {
+        SessionStore store = worker.sessions;
+        return store.load(key)
+                .thenCompose(stored -> stored.state()
+                        .filter(state -> hasErasedWill(state, erasures))
+                        .map(state -> state.withEnd(
+                                0,
+                                false,
+                                state.connected() ? worker.runtime.wallMs() : state.sinceMs(),
+                                state.expirySeconds(),
+                                Optional.empty()))
+                        .map(rest -> store.write(stored, Optional.of(rest)).thenRun(() -> retry(key)))
+                        .orElseGet(Worker::done));
+    }
+
+    private CompletableFuture<Long> sweep(List<Erasure> erasures, Optional<KeyListPosition> after, long counted) {
         KeyListQuery query = new KeyListQuery(
                 MqttTopicNames.SESSIONS, new byte[0], after, KeyApis.MAX_LISTED_KEYS, true, PAGE_BYTES);
         return worker.keys(Access.NODE).list(query).thenCompose(page -> {
@@ -89,7 +138,9 @@ final class Sweeper {
             for (ListedKey listed : page.keys()) {
                 String key = Utils.utf8(listed.key());
                 SessionStore.decode(listed.latest().value()).ifPresent(state -> {
-                    if (state.connected()
+                    if (hasErasedWill(state, erasures)) {
+                        checks.add(removeErasedWill(key, erasures));
+                    } else if (state.connected()
                             ? isOrphan(key, state)
                             : SessionStore.isExpired(state, worker.runtime.wallMs())) {
                         checks.add(check(key));
@@ -101,10 +152,10 @@ final class Sweeper {
             long count = counted + page.keys().size();
             // The pause keeps the stack flat, and lets the loop serve its connections.
             return page.next().isEmpty()
-                    ? CompletableFuture.completedFuture(count)
+                    ? (erasures.isEmpty() ? Worker.done() : Futures.all(checks)).thenApply(checked -> count)
                     : Futures.all(checks)
                             .thenCompose(checked -> worker.pause(1))
-                            .thenCompose(paused -> sweep(page.next(), count));
+                            .thenCompose(paused -> sweep(erasures, page.next(), count));
         });
     }
 

@@ -11,8 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Connects a small fleet to the MQTT listeners of all nodes, and compares the stored records with its messages. */
 public final class MqttWorkload extends Actor implements Workload {
@@ -94,6 +97,12 @@ public final class MqttWorkload extends Actor implements Workload {
     }
 
     private void grow(SeededRandom random) throws InterruptedException {
+        var removal = cluster.admin()
+                .incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, Fleet.ROUTED_TOPIC),
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry("key.partitioner", ""), AlterConfigOp.OpType.DELETE))));
+        world.succeeds("remove the partitioner of " + Fleet.ROUTED_TOPIC, removal.all());
         int count = cluster.topics.partitions(Fleet.ROUTED_TOPIC).size() + (int) random.between(1, 2);
         var growth = cluster.admin().createPartitions(Map.of(Fleet.ROUTED_TOPIC, NewPartitions.increaseTo(count)));
         world.succeeds("grow " + Fleet.ROUTED_TOPIC + " to " + count, growth.all());

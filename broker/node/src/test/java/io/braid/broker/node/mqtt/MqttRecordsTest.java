@@ -5,12 +5,15 @@ import static io.braid.broker.node.mqtt.Packets.message;
 import static io.braid.broker.node.mqtt.Packets.number;
 import static io.braid.broker.node.mqtt.Packets.persistent;
 import static io.braid.broker.node.mqtt.Packets.properties;
+import static io.braid.broker.node.mqtt.Packets.withWill;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.broker.node.mqtt.Device.Delivery;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -43,7 +46,7 @@ class MqttRecordsTest extends MqttNodeCases {
         startNode(
                 data,
                 "mqtt.routes",
-                "fleet/+/secret=,fleet/#=fleet,typed/#=typed,trimmed/#=trimmed,deleted/#=deleted,grown/#=grown",
+                "fleet/+/secret=,fleet/#=fleet,typed/#=typed,trimmed/#=trimmed,deleted/#=deleted,grown/#=grown,small/#=small",
                 "transaction.state.log.num.partitions",
                 "1");
         connect().disconnect(); // waits until the topics exist
@@ -146,6 +149,7 @@ class MqttRecordsTest extends MqttNodeCases {
     @Test
     void abortedRecordsReachNoDevice() throws Exception {
         Device online = connect().subscribe("transaction");
+        Device member = connect().subscribe("$share/committed/transaction");
         connect(persistent("transaction")).subscribe("transaction").disconnect();
 
         try (var producer = node.producer("transactional.id", "commands")) {
@@ -159,6 +163,7 @@ class MqttRecordsTest extends MqttNodeCases {
         }
 
         assertThat(online.receiveUntilEnd()).isEmpty();
+        assertThat(member.receiveUntilEnd()).isEmpty();
         assertThat(connect(persistent("transaction")).receiveUntilEnd()).isEmpty();
     }
 
@@ -246,6 +251,89 @@ class MqttRecordsTest extends MqttNodeCases {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void erasedSessionEndsAndItsClientStartsANewOne(boolean waits) throws Exception {
+        String id = "forgotten-" + waits;
+        Device first = connect(withWill(persistent(id), id, "will"));
+
+        administer("POST", "/v1/erasures", "{'topic': '__mqtt_sessions', 'keys': ['user:ANONYMOUS/" + id + "']}");
+
+        if (waits) {
+            assertThat(first.awaitClosed()).isEqualTo(Packets.TAKEN_OVER);
+        }
+        Device second = connect(persistent(id));
+        assertThat(second.resumed()).isFalse();
+        assertThat(second.subscribe(id).publish(id, "end").receiveUntilEnd()).isEmpty();
+        assertThat(history(TOPIC, id)).containsExactly("end");
+    }
+
+    @Test
+    void erasureCancelsOnlyTheEarlierWillsOfItsNames() throws Exception {
+        Device watcher = connect().subscribe("last/#");
+        Device connected = connect(withWill(persistent("last-a"), "last/a", "erased"));
+        Device leaving = connect(withWill(clean("last-b"), "last/b", "erased"));
+        Device other = connect(withWill(clean("last-c"), "last/c", "end"));
+
+        administer("POST", "/v1/erasures", "{'topic': '" + TOPIC + "', 'keys': ['last/a', 'last/b']}");
+
+        leaving.close();
+        connected.awaitClosed();
+        connect(clean("last-b"));
+        connect(withWill(persistent("last-a"), "last/a", "new")).close();
+        assertThat(watcher.receive().payload()).isEqualTo("new");
+        other.close();
+        assertThat(watcher.receiveUntilEnd()).isEmpty();
+    }
+
+    @Test
+    void reservedNamesAndOversizedWillsAreRejected() throws Exception {
+        Device device = connect();
+        administer("PATCH", "/v1/topics/small", "{'settings': {'max.message.bytes': '300'}}");
+
+        for (String name : List.of("$SYS", "$SYS/x", "$share/g/x")) {
+            assertThat(device.tryPublish(message(name, "x"))).isGreaterThanOrEqualTo(Packets.FAILURE);
+            assertThat(open().tryConnect(withWill(clean(""), name, "x"))).isGreaterThanOrEqualTo(Packets.FAILURE);
+        }
+        device.publish("$SYSTEM/x", "x");
+        assertThat(open().tryConnect(withWill(clean(""), "small/a", "x".repeat(300))))
+                .isGreaterThanOrEqualTo(Packets.FAILURE);
+        connect(withWill(clean(""), "small/a", "x")).disconnect();
+    }
+
+    @Test
+    void sessionFollowsItsNamesToAnotherTopic(@TempDir Path data) throws Exception {
+        try (TestNode before = startRouting(data, "moved/#=first,other/#=second")) {
+            try (var producer = before.producer()) {
+                keep(new Device(before.mqttPort())).connect(clean("")).disconnect(); // waits until the topics exist
+                producer.send(new ProducerRecord<>(
+                                "second",
+                                0,
+                                System.currentTimeMillis() - 60_000,
+                                "moved/a".getBytes(UTF_8),
+                                "old".getBytes(UTF_8)))
+                        .get();
+            }
+            keep(new Device(before.mqttPort()))
+                    .connect(persistent("moved"))
+                    .subscribe("moved/#")
+                    .disconnect();
+        }
+
+        try (TestNode after = startRouting(data, "moved/#=second")) {
+            Device publisher =
+                    keep(new Device(after.mqttPort())).connect(clean("")).publish("moved/a", "offline");
+            Device resumed = keep(new Device(after.mqttPort())).connect(persistent("moved"));
+            publisher.publish("moved/a", "end");
+
+            assertThat(resumed.receiveUntilEnd()).containsExactly("offline");
+        }
+    }
+
+    private static TestNode startRouting(Path data, String routes) throws Exception {
+        return TestNode.start(data, "mqtt.listener", "127.0.0.1:0", "shards.per.pool", "1", "mqtt.routes", routes);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"trimmed/a", "+/a"})
     void sessionContinuesAfterDeletedRecords(String filter) throws Exception {
         connect(persistent(filter)).subscribe(filter).disconnect();
@@ -265,9 +353,11 @@ class MqttRecordsTest extends MqttNodeCases {
         Device online = connect().subscribe("grown/#");
         connect(persistent("grown")).subscribe("grown/#").disconnect();
         try (Admin admin = node.admin()) {
-            admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(3)))
-                    .all()
-                    .get();
+            Map<String, NewPartitions> growth = Map.of("grown", NewPartitions.increaseTo(3));
+            assertThatThrownBy(() -> admin.createPartitions(growth).all().get())
+                    .hasMessageContaining("key.partitioner");
+            administer("PATCH", "/v1/topics/grown", "{'settings': {'key.partitioner': 'none'}}");
+            admin.createPartitions(growth).all().get();
         }
 
         try (var producer = node.producer()) {

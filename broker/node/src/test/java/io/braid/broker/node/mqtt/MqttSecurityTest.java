@@ -49,7 +49,7 @@ class MqttSecurityTest extends MqttNodeCases {
     void start(@TempDir Path data) throws Exception {
         stores = new TestStores(data);
         withoutCertificate = TestStores.trusting(stores.authority()).getSocketFactory();
-        String users = "admin=P\nfleet=P\nreader=P\nleaver=P\n".replace("P", "SCRAM-SHA-256=[password=secret]");
+        String users = "admin=P\nfleet=P\nreader=P\nleaver=P\nops=P\n".replace("P", "SCRAM-SHA-256=[password=secret]");
         startNode(
                 data.resolve("node"),
                 "listeners",
@@ -136,6 +136,10 @@ class MqttSecurityTest extends MqttNodeCases {
         return login(connect, "token", token(SECRET, claims));
     }
 
+    private static Map<String, String> device(String name) {
+        return Map.of("sub", name, "keyPrefix", "devices/" + name + "/");
+    }
+
     private Device admin() throws IOException {
         return connect(login(clean(""), "admin", "secret"));
     }
@@ -143,7 +147,7 @@ class MqttSecurityTest extends MqttNodeCases {
     /** Opens a connection of the named device, and adds its credentials to the CONNECT. */
     private Device openAs(String credentials, String name, ConnectBuilder connect) throws Exception {
         switch (credentials) {
-            case "subject" -> withToken(connect, Map.of("sub", name));
+            case "subject" -> withToken(connect, device(name));
             case "keyPrefix" -> withToken(connect, Map.of("keyPrefix", "devices/" + name + "/"));
             default -> {
                 return open(certificate(stores, name));
@@ -165,13 +169,13 @@ class MqttSecurityTest extends MqttNodeCases {
                         clean("name").username("admin"),
                         login(clean("password"), "admin", "wrong"),
                         login(clean("signature"), "token", token("f".repeat(32), Map.of("sub", "d1"))),
-                        withToken(clean("expired"), Map.of("sub", "d1", "exp", 1)),
-                        withToken(clean("wildcard"), Map.of("sub", "+")),
-                        withToken(clean("level"), Map.of("sub", "d1/sensor"))))
+                        withToken(clean("expired"), Map.of("sub", "d1", "exp", 1))))
                 .allSatisfy(connect -> assertThat(open().tryConnect(connect)).isIn(BAD_PASSWORD, NOT_AUTHORIZED));
         assertThat(open().tryConnect(clean("anonymous").protocolVersion(MqttVersion.MQTT_3_1_1)))
                 .isIn(4, 5);
-        assertThat(metric("clients_rejected_total")).isEqualTo(rejected + 8);
+        assertThat(metric("clients_rejected_total")).isEqualTo(rejected + 6);
+        assertThat(open(certificate(stores, "d1#")).tryConnect(clean("wildcard")))
+                .isEqualTo(NOT_AUTHORIZED);
         SSLSocketFactory otherAuthority = certificate(new TestStores(directory), "d1");
         assertThatIOException().isThrownBy(() -> open(otherAuthority).tryConnect(clean("d1")));
         assertThatIOException()
@@ -217,6 +221,75 @@ class MqttSecurityTest extends MqttNodeCases {
         assertThat(connectAs(credentials, owner, persistent("shared-id")).resumed())
                 .isTrue();
         assertThat(first.awaitClosed()).isEqualTo(Packets.TAKEN_OVER);
+    }
+
+    @Test
+    void subjectDoesNotNarrowTheScopeOfAToken() throws Exception {
+        Device service =
+                connect(withToken(clean("service"), Map.of("sub", "service"))).subscribe("devices/+/any");
+
+        assertThat(service.publish("devices/d1/any", "end").receiveUntilEnd()).isEmpty();
+    }
+
+    @Test
+    void tokensWithoutASubjectShareSessionsOnlyIfTheirScopesAreEqual() throws Exception {
+        Device first = connect(withToken(persistent("unnamed"), Map.of())).subscribe("unnamed");
+
+        connect(withToken(clean("unnamed"), Map.of("topics", List.of("private"))));
+        connect(withToken(clean("unnamed"), Map.of("operations", List.of("read"))));
+
+        first.publish("unnamed", "end").receiveUntilEnd();
+        Map<String, ?> renewed = Map.of("exp", 4_000_000_001L, "operations", List.of("write", "read"));
+        assertThat(connect(withToken(persistent("unnamed"), renewed)).resumed()).isTrue();
+    }
+
+    @Test
+    void rejectedClientDoesNotCloseTheCurrentConnection() throws Exception {
+        Device wide = connect(withToken(persistent("kept"), Map.of("sub", "kept", "keyPrefix", "kept/")))
+                .subscribe("kept/#");
+
+        assertThat(open().tryConnect(withToken(persistent("kept"), device("kept"))))
+                .isEqualTo(NOT_AUTHORIZED);
+
+        assertThat(wide.publish("kept/x", "end").receiveUntilEnd()).isEmpty();
+    }
+
+    @Test
+    void onlyAnAclWithItsNameOpensTheTopicOfTheSessions() throws Exception {
+        String ops = "Basic " + Base64.getEncoder().encodeToString("ops:secret".getBytes(UTF_8));
+        String sessions = "/v1/topics/__mqtt_sessions/records";
+        admin().disconnect(); // waits until the topics exist
+        administer("POST", "/v1/acls", acl("ops", "all").replace("mqtt.messages", "*"));
+        Waits.await("the ACL applies")
+                .until(() -> http.get("/v1/topics/private/records", "authorization", ops)
+                                .status()
+                        == 200);
+
+        assertThat(List.of(
+                        http.get(sessions, "authorization", ops),
+                        http.get("/v1/topics/__mqtt_retained.private/records", "authorization", ops),
+                        http.send(
+                                "PATCH",
+                                "/v1/topics/__mqtt_sessions",
+                                "{'settings': {'retention.ms': '1000'}}",
+                                "authorization",
+                                ops),
+                        http.send(
+                                "POST",
+                                "/v1/erasures?dryRun",
+                                "{'topic': '__mqtt_sessions', 'keys': ['a']}",
+                                "authorization",
+                                ops),
+                        http.send("POST", "/v1/erasures?dryRun", "{'prefix': '__mq'}", "authorization", ops)))
+                .allSatisfy(reply -> assertThat(reply.status()).as(reply.text()).isEqualTo(403));
+        administer("POST", "/v1/erasures?dryRun", "{'prefix': '__mq'}");
+        assertThat(http.send("POST", "/v1/erasures?dryRun", "{'topic': 'private', 'keys': ['a']}", "authorization", ops)
+                        .status())
+                .isEqualTo(200);
+
+        administer("POST", "/v1/acls", acl("ops", "read").replace("mqtt.messages", "__mqtt_sessions"));
+        Waits.await("the named ACL applies")
+                .until(() -> http.get(sessions, "authorization", ops).status() == 200);
     }
 
     @Test
@@ -298,7 +371,7 @@ class MqttSecurityTest extends MqttNodeCases {
             setting = "mqtt.device.max.retained",
             error = "Quota exceeded")
     void deviceHasABudgetOfSessionsAndRetainedMessages() throws Exception {
-        Map<String, String> greedy = Map.of("sub", "greedy");
+        Map<String, String> greedy = device("greedy");
         connect(withToken(persistent("1"), greedy)).disconnect();
         Device device = connect(withToken(persistent("2"), greedy))
                 .publish(message("devices/greedy/1", "x").retained(true))
@@ -324,12 +397,11 @@ class MqttSecurityTest extends MqttNodeCases {
     void deviceBeyondItsRateWaitsAlone() throws Exception {
         String large = "x".repeat(90_000);
         Device admin = admin().subscribe("devices/+/rate");
-        Device loud =
-                connect(withToken(clean("loud"), Map.of("sub", "loud"))).publish("devices/loud/rate", large, large);
+        Device loud = connect(withToken(clean("loud"), device("loud"))).publish("devices/loud/rate", large, large);
 
         loud.send(message("devices/loud/rate", large).build());
         loud.ping();
-        connect(withToken(clean("quiet"), Map.of("sub", "quiet"))).publish("devices/quiet/rate", "end");
+        connect(withToken(clean("quiet"), device("quiet"))).publish("devices/quiet/rate", "end");
 
         assertThat(admin.receiveUntilEnd()).hasSize(2);
     }
