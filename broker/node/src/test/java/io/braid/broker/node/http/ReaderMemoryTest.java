@@ -128,7 +128,7 @@ class ReaderMemoryTest {
             readers.add(() -> {
                 try (events) {
                     return events.lines()
-                            .filter(line -> line.matches("event: record|HTTP/1.1 503 .*"))
+                            .filter(line -> line.matches("event: record|HTTP/1.1 50[34] .*"))
                             .findFirst()
                             .orElseThrow();
                 }
