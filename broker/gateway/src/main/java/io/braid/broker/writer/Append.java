@@ -35,6 +35,19 @@ public record Append(
                 topic, partition, records, StreamChange.NONE, OptionalLong.empty(), -1, Optional.empty(), List.of());
     }
 
+    /** Returns an append of one record, whose key must have a version. */
+    public static Append ofKey(TopicImage topic, int partition, SimpleRecord record, KeyVersion version) {
+        return new Append(
+                topic,
+                partition,
+                List.of(record),
+                StreamChange.NONE,
+                OptionalLong.empty(),
+                -1,
+                Optional.of(version),
+                List.of());
+    }
+
     /** Returns an append of which only the batch's header matters. */
     static Append placeholder(TopicImage topic, int partition, long timestampMs) {
         return of(topic, partition, List.of(new SimpleRecord(timestampMs, new byte[0])));

@@ -25,6 +25,9 @@ final class MessageHeaders {
     /** The header of a retained message that ties it to one incarnation of its topic. */
     static final String TOPIC_ID = "mqtt.topic.id";
 
+    /** The header of a retained message that names its {@link RetainedStore.Origin}. */
+    static final String SESSION = "mqtt.session";
+
     private static final int MAX_USER_PROPERTIES = 1_000;
     private static final List<Header> QOS_HEADERS = List.of(text(QOS, "0"), text(QOS, "1"), text(QOS, "2"));
 

@@ -17,15 +17,10 @@ import io.braid.protocol.records.CommandId;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -36,16 +31,17 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Appends messages, and maintains the retained ones. Owned by its worker's loop. */
 final class MessageStore {
-    private static final int ID_BYTES = 2 * Long.BYTES;
     private static final List<String> RESERVED = List.of("$SYS", "$share");
 
     /** A record for a topic, and whether it is also retained. */
     record Entry(SimpleRecord record, boolean retain) {}
 
     private final Worker worker;
+    private final RetainedStore retained;
 
     MessageStore(Worker worker) {
         this.worker = worker;
+        this.retained = new RetainedStore(worker);
     }
 
     TopicImage topicOf(String name) {
@@ -77,7 +73,12 @@ final class MessageStore {
      * @param id makes a repeated call do nothing
      */
     CompletableFuture<Void> store(
-            Sender from, TopicImage topic, int partition, List<Entry> entries, Optional<CommandId> id) {
+            Sender from,
+            TopicImage topic,
+            int partition,
+            List<Entry> entries,
+            Optional<CommandId> id,
+            RetainedStore.Origin origin) {
         List<SimpleRecord> records = new ArrayList<>(entries.size());
         boolean retains = false;
         for (Entry entry : entries) {
@@ -90,8 +91,8 @@ final class MessageStore {
         }
         // A subscription that starts between the two appends still receives the message if the retained copy is first.
         return mayReject(topic, records)
-                ? append(from, append, id).thenCompose(stored -> retain(topic, entries, id))
-                : retain(topic, entries, id).thenCompose(retained -> append(from, append, id));
+                ? append(from, append, id).thenCompose(stored -> retain(topic, entries, id, origin))
+                : retain(topic, entries, id, origin).thenCompose(replaced -> append(from, append, id));
     }
 
     /** No schema accepts the empty payload that deletes a retained message, but every schema accepts a tombstone. */
@@ -110,58 +111,23 @@ final class MessageStore {
                 || DefaultRecordBatch.sizeInBytes(records) > settings.maxMessageBytes();
     }
 
-    private CompletableFuture<Void> retain(TopicImage topic, List<Entry> entries, Optional<CommandId> id) {
-        TopicImage retained = worker.topic(MqttTopicNames.retained(topic.name()));
-        Map<Integer, List<SimpleRecord>> byPartition = new TreeMap<>();
-        for (Entry entry : entries) {
-            if (entry.retain()) {
-                byPartition
-                        .computeIfAbsent(
-                                retained.keyPlacement()
-                                        .partitionOf(
-                                                Utils.toArray(entry.record().key())),
-                                any -> new ArrayList<>())
-                        .add(retainedCopy(entry.record(), topic));
-            }
-        }
-        return CompletableFuture.allOf(byPartition.entrySet().stream()
-                .map(part -> append(
-                        worker.sender(Access.NODE),
-                        Append.of(retained, part.getKey(), part.getValue()),
-                        id.map(CommandId::next)))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static SimpleRecord retainedCopy(SimpleRecord record, TopicImage topic) {
-        if (!record.value().hasRemaining()) {
-            return new SimpleRecord(record.timestamp(), record.key(), null);
-        }
-        Header[] headers = Arrays.copyOf(record.headers(), record.headers().length + 1);
-        headers[headers.length - 1] = new RecordHeader(
-                MessageHeaders.TOPIC_ID,
-                ByteBuffer.allocate(ID_BYTES)
-                        .putLong(topic.idMsb())
-                        .putLong(topic.idLsb())
-                        .array());
-        return new SimpleRecord(record.timestamp(), record.key(), record.value(), headers);
-    }
-
-    /** Returns whether a retained message was published to this incarnation of its topic. */
-    static boolean belongsTo(TopicImage topic, List<Header> headers) {
-        return headers.stream()
-                .filter(header -> header.key().equals(MessageHeaders.TOPIC_ID) && header.value() != null)
-                .map(header -> ByteBuffer.wrap(header.value()))
-                .anyMatch(id ->
-                        id.remaining() == ID_BYTES && MqttTopics.isSame(topic, new Uuid(id.getLong(), id.getLong())));
+    private CompletableFuture<Void> retain(
+            TopicImage topic, List<Entry> entries, Optional<CommandId> id, RetainedStore.Origin origin) {
+        List<SimpleRecord> records =
+                entries.stream().filter(Entry::retain).map(Entry::record).toList();
+        return retained.replace(topic, records, origin, id.map(CommandId::next));
     }
 
     private CompletableFuture<Void> append(Sender from, Append append, Optional<CommandId> id) {
-        SharedWriter writer = worker.services.writer();
-        return (id.isPresent() ? writer.appendOnce(from, append, id.get()) : writer.append(from, append))
-                .thenAccept(MessageStore::check);
+        return send(from, append, id).thenAccept(MessageStore::check);
     }
 
-    private static void check(WriteResult result) {
+    CompletableFuture<WriteResult> send(Sender from, Append append, Optional<CommandId> id) {
+        SharedWriter writer = worker.services.writer();
+        return id.isPresent() ? writer.appendOnce(from, append, id.get()) : writer.append(from, append);
+    }
+
+    static void check(WriteResult result) {
         if (result.error() != Errors.NONE) {
             throw Rejection.of(result.error(), result.message());
         } else if (result.stream().isPresent()) {
@@ -175,16 +141,16 @@ final class MessageStore {
         if (prefix.isEmpty()) {
             return Worker.done();
         }
-        String retained = MqttTopicNames.retained(topic.name());
+        String copies = MqttTopicNames.retained(topic.name());
         int limit = worker.server.values.get(MqttKeys.DEVICE_MAX_RETAINED);
         return worker.inTurn(
                         device,
                         () -> worker.keys(Access.NODE)
-                                .read(KeyQuery.latest(retained, List.of(Utils.utf8(name))))
+                                .read(KeyQuery.latest(copies, List.of(Utils.utf8(name))))
                                 .thenCompose(found ->
                                         found.page().records().stream().anyMatch(record -> record.value() != null)
                                                 ? CompletableFuture.completedFuture(false)
-                                                : worker.hasKeys(retained, prefix.get(), limit)))
+                                                : worker.hasKeys(copies, prefix.get(), limit)))
                 .thenAccept(full -> {
                     if (full) {
                         throw Reason.QUOTA_EXCEEDED.because(device.owner() + " has " + limit
@@ -213,8 +179,11 @@ final class MessageStore {
         }
     }
 
-    /** Stores a will at most once. Fails only if a retry can help. */
-    CompletableFuture<Void> publish(Will will) {
+    /** Stores the will of an offline session at most once. Fails only if a retry can help. */
+    CompletableFuture<Void> publishWill(SessionStore.Stored offline) {
+        Will will = offline.state().orElseThrow().will().orElseThrow();
+        var origin = new RetainedStore.Origin(
+                offline.key(), offline.version(), () -> CompletableFuture.completedFuture(false));
         return Worker.attempt(() -> {
                     TopicImage topic = topicOf(will.name());
                     if (ErasedWills.isCanceled(worker.image().erasures(), topic.name(), will)) {
@@ -230,7 +199,8 @@ final class MessageStore {
                             topic,
                             partitionOf(topic, Utils.utf8(will.name()), will.partition()),
                             List.of(new Entry(recordOf(will, worker.runtime.wallMs()), will.retain())),
-                            Optional.of(id(will.id(), 0)));
+                            Optional.of(id(will.id(), 0)),
+                            origin);
                 })
                 .thenRun(worker.counters.wills::increment)
                 .exceptionally(failure -> {

@@ -326,7 +326,7 @@ final class Publisher {
             List<MessageStore.Entry> entries = new ArrayList<>(group.size());
             group.forEach(one -> entries.add(one.entry));
             Sender from = new Sender(caller, worker.loop, throttleMs -> pauseMs = throttleMs, () -> false);
-            return worker.messages.store(from, first.topic, first.partition, entries, id);
+            return worker.messages.store(from, first.topic, first.partition, entries, id, connection.session.origin());
         });
     }
 

@@ -105,7 +105,7 @@ final class RetainedMessages {
                 || !interest.filter.matches(name)
                 || !interest.feed.interests.contains(interest)
                 || !connection.access.coversName(name)
-                || !MessageStore.belongsTo(hub.topic, record.headers())) {
+                || !RetainedStore.belongsTo(hub.topic, record.headers())) {
             return true;
         }
         Delivery delivery = new Delivery(Message.of(retained, name, record)).matching(interest.options);

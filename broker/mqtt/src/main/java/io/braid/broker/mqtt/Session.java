@@ -40,6 +40,7 @@ final class Session {
     /** The latest record that this connection has written, or null before the claim. */
     private SessionStore.Stored stored;
 
+    private RetainedStore.Origin origin;
     private boolean resumed;
     private long expirySeconds;
     private Optional<Will> will;
@@ -69,6 +70,10 @@ final class Session {
 
     boolean isResumed() {
         return resumed;
+    }
+
+    RetainedStore.Origin origin() {
+        return origin;
     }
 
     SessionState state() {
@@ -107,6 +112,8 @@ final class Session {
                 .thenAccept(claimed -> {
                     stored = claimed;
                     claimOffset = claimed.version().offset();
+                    origin = new RetainedStore.Origin(
+                            key, claimed.version(), () -> nextWrite().thenApply(owned -> true));
                     checkOwner();
                 });
     }
@@ -174,9 +181,7 @@ final class Session {
     private CompletableFuture<SessionStore.Stored> publishWill(SessionStore.Stored old) {
         requireClient();
         return store.disown(old)
-                .thenCompose(offline -> worker.messages
-                        .publish(old.state().orElseThrow().will().orElseThrow())
-                        .thenApply(published -> offline));
+                .thenCompose(offline -> worker.messages.publishWill(offline).thenApply(published -> offline));
     }
 
     private CompletableFuture<Void> checkSessionLimit() {

@@ -8,12 +8,10 @@ import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
-import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -94,16 +92,9 @@ final class SessionStore {
             TopicImage topic = worker.topic(MqttTopicNames.SESSIONS);
             byte[] key = Utils.utf8(old.key());
             long nowMs = worker.runtime.wallMs();
-            Append append = new Append(
-                    topic,
-                    topic.keyPlacement().partitionOf(key),
-                    List.of(new SimpleRecord(
-                            nowMs, key, state.map(SessionStore::encode).orElse(null))),
-                    StreamChange.NONE,
-                    OptionalLong.empty(),
-                    -1,
-                    Optional.of(old.version()),
-                    List.of());
+            SimpleRecord record =
+                    new SimpleRecord(nowMs, key, state.map(SessionStore::encode).orElse(null));
+            Append append = Append.ofKey(topic, topic.keyPlacement().partitionOf(key), record, old.version());
             return worker.services
                     .writer()
                     .append(worker.sender(Access.NODE), append)
@@ -147,9 +138,7 @@ final class SessionStore {
         }
         Optional<SessionState> rest =
                 Optional.of(state.withWill(0, Optional.empty())).filter(left -> !isExpired(left, nowMs));
-        return state.will()
-                .map(worker.messages::publish)
-                .orElseGet(Worker::done)
+        return (state.will().isPresent() ? worker.messages.publishWill(stored) : Worker.done())
                 .thenCompose(published -> write(stored, rest));
     }
 }

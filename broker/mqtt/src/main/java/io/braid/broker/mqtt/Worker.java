@@ -8,6 +8,7 @@ import io.braid.broker.writer.KeyReads;
 import io.braid.image.Acls;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyQuery;
@@ -121,7 +122,11 @@ final class Worker {
 
     /** Runs a read in its holder's turn. The result must be charged or dropped in its callback. */
     <T> CompletableFuture<T> inTurn(Access client, Supplier<CompletableFuture<T>> read) {
-        return reads.submit(client.holder(), read);
+        return inTurn(client.holder(), read);
+    }
+
+    <T> CompletableFuture<T> inTurn(Principal holder, Supplier<CompletableFuture<T>> read) {
+        return reads.submit(holder, read);
     }
 
     /** Returns a future that completes like another, but on this loop. */

@@ -27,9 +27,6 @@ final class Message {
     /** The id from which acknowledged messages replace this retained one. A will gets it when its connection ends. */
     long replacedFrom;
 
-    /** Whether a connection ended before it had acknowledged this message. */
-    boolean resent;
-
     boolean seen;
 
     /** The invariant that this message would break by appearing anywhere. */
@@ -43,11 +40,6 @@ final class Message {
         this.payload = payload;
         storedOnce = qos == 2;
         replacedFrom = id + 1L;
-    }
-
-    /** Returns whether a replaced connection may still store a copy, even after the messages of its successor. */
-    boolean mayArriveLate() {
-        return resent && qos == 1;
     }
 
     /** Returns whether a filter matches the name. No name of the simulation starts with {@code $} or is the parent of another. */

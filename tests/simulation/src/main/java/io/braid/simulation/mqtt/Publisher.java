@@ -63,7 +63,6 @@ final class Publisher implements Role {
         unacknowledged.forEach((packetId, message) -> {
             world.tally.count("MQTT messages resent with QoS " + message.qos);
             world.log("resends " + message + " as packet " + packetId);
-            message.resent = true;
             link.publish(message, packetId, true);
         });
         publish(link, fleet.messages.create(status(name), random.pick(levels), true, random));

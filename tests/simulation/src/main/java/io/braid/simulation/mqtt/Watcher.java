@@ -87,12 +87,8 @@ final class Watcher implements Role {
                     busy && message.retained && received.put(message.name, message) == null,
                     "a name has one retained message, which precedes the others",
                     message::toString);
-            newestVisible(message.name)
-                    .filter(newest -> newest.id >= message.replacedFrom)
-                    .ifPresent(newest -> {
-                        world.check(message.mayArriveLate(), LATEST, () -> message + " was replaced by " + newest);
-                        world.tally.count("MQTT retained messages excused as late copies");
-                    });
+            Optional<Message> newer = newestVisible(message.name).filter(newest -> newest.id >= message.replacedFrom);
+            world.check(newer.isEmpty(), LATEST, () -> message + " was replaced by " + newer.orElseThrow());
             world.tally.count("MQTT retained messages checked");
         } else if (marker.equals(Optional.of(message))) {
             names.stream().filter(name -> !received.containsKey(name)).forEach(this::requireDeleted);
@@ -105,7 +101,7 @@ final class Watcher implements Role {
                 .ifPresent(newest -> world.check(
                         fleet.messages.stream()
                                 .filter(other -> other.name.equals(name) && other.payload.isEmpty())
-                                .anyMatch(deletion -> deletion.id >= newest.id || deletion.mayArriveLate()),
+                                .anyMatch(deletion -> deletion.id >= newest.id),
                         LATEST,
                         () -> "no retained message arrived after " + newest));
     }

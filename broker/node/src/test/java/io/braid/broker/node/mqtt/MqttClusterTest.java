@@ -110,6 +110,31 @@ class MqttClusterTest {
     }
 
     @Test
+    void lateMessageOfAReplacedConnectionDoesNotReplaceANewerRetainedOne() throws Exception {
+        int frozen = cluster.leader(TOPIC) % 3 + 1;
+        int other = frozen % 3 + 1;
+        Device old = connect(frozen, clean("late"));
+        cluster.node(frozen).pause();
+        try {
+            old.send(message("late/state", "old").retained(true).build());
+            Waits.await("the newer message is acknowledged")
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> connect(other, clean("late"))
+                                    .tryPublish(message("late/state", "new").retained(true))
+                            == 0);
+        } finally {
+            cluster.node(frozen).resume();
+        }
+        old.awaitClosed();
+        cluster.awaitInSync("__mqtt_retained." + TOPIC, 3);
+        cluster.awaitInSync("__mqtt_sessions", 3);
+        cluster.awaitInSync(TOPIC, 3);
+
+        assertThat(connect(other, clean("")).subscribe("late/state").receive().payload())
+                .isEqualTo("new");
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void messagesSessionsAndWillsSurviveTheLossOfTheLeader() throws Exception {
         int lost = cluster.leader(TOPIC);

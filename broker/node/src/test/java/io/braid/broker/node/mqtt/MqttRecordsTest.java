@@ -20,11 +20,16 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -89,6 +94,55 @@ class MqttRecordsTest extends MqttNodeCases {
                 .containsExactlyInAnyOrder("mqtt.client.id=d1", "mqtt.qos=1", "unit=celsius");
         assertThat(history("fleet", "fleet/d1")).containsExactly("cold", "warm");
         assertThat(history(TOPIC, "fleet/d1")).isEmpty();
+    }
+
+    /** After a restore, a retained message can name a later offset than the one at which its session is claimed again. */
+    @Test
+    void ownerOfASessionReplacesARetainedMessageFromItsFuture() throws Exception {
+        Device device = connect(clean("future"))
+                .publish(message("future/state", "first").retained(true));
+        List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
+        try (var consumer = node.consumer();
+                var producer = node.producer()) {
+            consumer.assign(consumer.partitionsFor("__mqtt_retained." + TOPIC).stream()
+                    .map(one -> new TopicPartition(one.topic(), one.partition()))
+                    .toList());
+            Waits.await("the retained copy has arrived").until(() -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(found::add);
+                found.removeIf(copy -> !new String(copy.key(), UTF_8).equals("future/state"));
+                return !found.isEmpty();
+            });
+            ConsumerRecord<byte[], byte[]> copy = found.get(0);
+            ByteBuffer.wrap(copy.headers().lastHeader("mqtt.session").value()).putLong(Long.BYTES, Long.MAX_VALUE);
+            producer.send(new ProducerRecord<>(
+                            copy.topic(), copy.partition(), copy.key(), copy.value(), copy.headers()))
+                    .get();
+        }
+
+        device.publish(message("future/state", "second").retained(true));
+
+        assertThat(connect().subscribe("future/state").receive().payload()).isEqualTo("second");
+    }
+
+    @Test
+    void concurrentRetainedMessagesOfOneNameAreAllAccepted() throws Exception {
+        List<Callable<Device>> publishers = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            Device device = connect();
+            publishers.add(() -> device.publish(message("crowd/state", "busy").retained(true)));
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Device> acknowledged : threads.invokeAll(publishers)) {
+                var unused = acknowledged.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        connect().publish(message("crowd/state", "last").retained(true));
+
+        assertThat(history(TOPIC, "crowd/state")).hasSize(31);
+        assertThat(connect().subscribe("crowd/state").receive().payload()).isEqualTo("last");
     }
 
     @Test
