@@ -162,8 +162,7 @@ record BrokerComponents(
                 metadata,
                 new TopicSettingsCache(
                         new TopicConfigs(config.values()), config.node().nodeId()),
-                list.add(new AuditedAuthorizer(AccessConfig.of(config.values())
-                        .authorizer(() -> metadata.image().acls()))),
+                list.add(new AuditedAuthorizer(AccessConfig.of(config.values()).authorizer(metadata::image))),
                 ShardRole.startShards(node),
                 node.logs(),
                 peers,

@@ -4,12 +4,13 @@ import java.util.Optional;
 
 /** The names of the topics in which brokers keep the state of MQTT. */
 public final class MqttTopicNames {
-    public static final String SESSIONS = "__mqtt_sessions";
+    public static final String STATE_PREFIX = "__mqtt_";
+    public static final String SESSIONS = STATE_PREFIX + "sessions";
 
     /** Starts the name of each share group that serves a shared subscription. */
     public static final String GROUP_PREFIX = "mqtt:";
 
-    private static final String RETAINED = "__mqtt_retained.";
+    private static final String RETAINED = STATE_PREFIX + "retained.";
 
     private MqttTopicNames() {}
 

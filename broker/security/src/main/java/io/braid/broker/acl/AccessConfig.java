@@ -3,7 +3,7 @@ package io.braid.broker.acl;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.config.AccessKeys;
 import io.braid.broker.config.ConfigValues;
-import io.braid.image.Acls;
+import io.braid.image.ClusterImage;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -26,7 +26,13 @@ public record AccessConfig(boolean enabled, Set<String> superUsers, boolean allo
     }
 
     /** Creates the authorizer for this node. */
-    public Authorizer authorizer(Supplier<Acls> acls) {
-        return enabled ? new AclAuthorizer(acls, superUsers, allowsWithoutAcl) : Authorizer.ALLOW_ALL;
+    public Authorizer authorizer(Supplier<ClusterImage> image) {
+        return enabled
+                ? new AclAuthorizer(
+                        () -> image.get().acls(),
+                        prefix -> !image.get().topicShapes(prefix).isEmpty(),
+                        superUsers,
+                        allowsWithoutAcl)
+                : Authorizer.ALLOW_ALL;
     }
 }

@@ -10,6 +10,7 @@ import io.braid.protocol.records.CommandId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.resource.ResourceType;
 final class AclAuthorizer implements Authorizer {
 
     private final Supplier<Acls> acls;
+    private final Predicate<String> hasTopicWithPrefix;
     private final Set<String> superUsers;
     private final boolean allowsWithoutAcl;
 
@@ -30,8 +32,13 @@ final class AclAuthorizer implements Authorizer {
      * @param superUsers the principals that may perform all operations, such as {@code User:alice}
      * @param allowsWithoutAcl whether all users may access a resource that no ACL matches
      */
-    AclAuthorizer(Supplier<Acls> acls, Set<String> superUsers, boolean allowsWithoutAcl) {
+    AclAuthorizer(
+            Supplier<Acls> acls,
+            Predicate<String> hasTopicWithPrefix,
+            Set<String> superUsers,
+            boolean allowsWithoutAcl) {
         this.acls = acls;
+        this.hasTopicWithPrefix = hasTopicWithPrefix;
         this.superUsers = Set.copyOf(superUsers);
         this.allowsWithoutAcl = allowsWithoutAcl;
     }
@@ -67,8 +74,9 @@ final class AclAuthorizer implements Authorizer {
         String principal = caller.principal().toString();
         if (type == ResourceType.TOPIC
                 && !prefix.isEmpty()
+                && operation != AclOperation.DESCRIBE
                 && MqttTopicNames.hasState(prefix)
-                && operation != AclOperation.DESCRIBE) {
+                && hasTopicWithPrefix.test(MqttTopicNames.STATE_PREFIX)) {
             return superUsers.contains(principal);
         }
         return superUsers.contains(principal)

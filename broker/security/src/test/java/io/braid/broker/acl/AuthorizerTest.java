@@ -49,9 +49,9 @@ class AuthorizerTest {
     @Test
     void aclsApplyExceptToSuperUsers() {
         Set<String> admins = Set.of("User:ANONYMOUS");
-        Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), false);
-        Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), true);
-        Authorizer administered = new AclAuthorizer(() -> Acls.EMPTY, admins, false);
+        Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, prefix -> false, Set.of(), false);
+        Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, prefix -> false, Set.of(), true);
+        Authorizer administered = new AclAuthorizer(() -> Acls.EMPTY, prefix -> false, admins, false);
 
         assertThat(strict.allowsOnTopic(CALLER, AclOperation.READ, "a")).isFalse();
         assertThat(strict.allowsOnSome(CALLER, AclOperation.WRITE, ResourceType.TOPIC))
@@ -64,8 +64,8 @@ class AuthorizerTest {
 
     @Test
     void onlyTheNodeReachesTheStateOfMqttWithoutAnAcl() {
-        Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), true);
-        Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), false);
+        Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, prefix -> false, Set.of(), true);
+        Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, prefix -> false, Set.of(), false);
         Caller node = new Caller(Principal.MQTT_NODE, "MQTT", CALLER.remoteAddress(), "");
 
         for (String topic : List.of(MqttTopicNames.SESSIONS, MqttTopicNames.retained("a"))) {
@@ -74,6 +74,20 @@ class AuthorizerTest {
             assertThat(strict.allowsOnTopic(node, AclOperation.WRITE, topic)).isTrue();
         }
         assertThat(strict.allowedOperations(node, ResourceType.TOPIC, "a")).isZero();
+    }
+
+    @Test
+    void prefixOfTheStateOfMqttNeedsASuperUserOnlyIfThatStateExists() {
+        Authorizer withoutMqtt = new AclAuthorizer(() -> Acls.EMPTY, "__other"::startsWith, Set.of(), true);
+        Authorizer withMqtt =
+                new AclAuthorizer(() -> Acls.EMPTY, MqttTopicNames.retained("a")::startsWith, Set.of(), true);
+
+        assertThat(withoutMqtt.allowsOnPrefix(CALLER, AclOperation.READ, ResourceType.TOPIC, "__"))
+                .isTrue();
+        assertThat(withMqtt.allowsOnPrefix(CALLER, AclOperation.READ, ResourceType.TOPIC, "__"))
+                .isFalse();
+        assertThat(withMqtt.allowsOnPrefix(CALLER, AclOperation.READ, ResourceType.TOPIC, "__o"))
+                .isTrue();
     }
 
     @Test
