@@ -14,6 +14,7 @@
   <properties>
     <!-- Every test of this module is an integration test, unless it has another tag. -->
     <braid.test.integration>!smoke</braid.test.integration>
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencies>
