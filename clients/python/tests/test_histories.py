@@ -99,10 +99,12 @@ def test_keys_are_listed_in_order_across_pages(client: Client) -> None:
     client.append(topic, keys[0], "new")
     assert [one.key for one in client.keys(topic, prefix="a b+")] == keys
     assert [one.latest and one.latest.value for one in client.keys(topic, prefix="a b+000", latest=True)] == ["new"] + ["old"] * 9
-    client.append(topic, "b" * 600, "unlisted")
+    client.append(topic, "b" * 600, "listed")
+    assert [one.key for one in client.keys(topic, prefix="b")] == ["b", "b" * 600]
+    client.request("POST", f"/v1/topics/{topic}/records", {"records": [{"key": "b" * 33_000, "value": "unlisted"}]})
     with pytest.raises(IncompleteHistory, match="LISTING_PARTIAL"):
         list(client.keys(topic, prefix="b"))
-    assert [one.key for one in client.keys(topic, prefix="b", allow_partial=True)] == ["b"]
+    assert [one.key for one in client.keys(topic, prefix="b", allow_partial=True)] == ["b", "b" * 600]
 
 
 def test_read_by_header_returns_the_records_of_all_keys(client: Client) -> None:

@@ -86,6 +86,8 @@ test('listings and reads by header span pages', async () => {
   const listed = await Array.fromAsync(client.keys(topic, { prefix: 'a b+', latest: true }));
   assert.deepEqual(listed.map(one => [one.key, one.latest?.value]), keys.map((key, i) => [key, i === 0 ? 'new' : 'old']));
   assert.deepEqual((await client.byHeader(topic, 'customer', 'ann/x')).records.map(record => String(record.key)).toSorted(), keys);
-  await client.append({ topic, key: 'b'.repeat(600), values: ['unlisted'] });
+  await client.append({ topic, key: 'b'.repeat(600), values: ['listed'] });
+  assert.deepEqual((await Array.fromAsync(client.keys(topic, { prefix: 'b' }))).map(one => one.key), ['b'.repeat(600)]);
+  await client.request('POST', `/v1/topics/${topic}/records`, { records: [{ key: 'b'.repeat(33_000), value: 'unlisted' }] });
   await assert.rejects(client.keys(topic, { prefix: 'b' }).next(), { code: 'LISTING_PARTIAL' });
 });
