@@ -66,6 +66,7 @@ final class ElectionOperator extends Actor {
                 }
                 copies.apply(shard.id()).excuseCompacted(shard.leader());
                 if (waits.containsKey(shard) && world.nowMs() - waits.get(shard).sinceMs > TIMEOUT_MS) {
+                    shard.replicas().forEach(copies.apply(shard.id())::excuseCompacted);
                     elect(shard, copies.apply(shard.id()).best(shard), random);
                 } else if (UncleanElections.isExpendable(newest.get(), shard)
                         && copies.apply(shard.id()).isBeyondRepair(shard.leader())) {

@@ -186,9 +186,9 @@ final class SurvivingCopies extends Actor {
                 && on(leader).filter(copy -> copy.damage().isBeyondRepair()).isPresent();
     }
 
-    /** Excuses the batches that a leader cannot repair, because the other replicas have compacted them. Call it only while all serve. */
-    void excuseCompacted(int leader) {
-        Optional<DiskCopy> damaged = on(leader).filter(copy -> copy.damage().isBeyondRepair());
+    /** Excuses the batches that a replica cannot repair, because the other replicas have compacted them. Call it only while all serve. */
+    void excuseCompacted(int broker) {
+        Optional<DiskCopy> damaged = on(broker).filter(copy -> copy.damage().isBeyondRepair());
         for (long lsn : damaged.map(DiskCopy::corruptLsns).orElse(Set.of())) {
             Optional<CommittedLog.Batch> batch = committed.batchAt(lsn);
             List<DiskCopy> holders = mounted.values().stream()
