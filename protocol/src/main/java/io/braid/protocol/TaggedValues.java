@@ -13,8 +13,14 @@ public final class TaggedValues {
 
     private TaggedValues() {}
 
+    /** Adds a field that the message does not have yet. Keeps the tags in ascending order, as the protocol requires. */
     public static void add(Message message, int tag, byte[] value) {
-        message.unknownTaggedFields().add(new RawTaggedField(tag, value));
+        List<RawTaggedField> fields = message.unknownTaggedFields();
+        int at = fields.size();
+        while (at > 0 && fields.get(at - 1).tag() > tag) {
+            at--;
+        }
+        fields.add(at, new RawTaggedField(tag, value));
     }
 
     public static void addInt(Message message, int tag, int value) {
