@@ -5,7 +5,6 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.text.KeyText;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,17 +46,9 @@ public record Cursor(
                 throw new IllegalArgumentException("invalid position: partition=" + partition + " offset=" + offset);
             }
         });
-        offsets = sortedCopy(offsets);
-        epochs = sortedCopy(epochs);
+        offsets = PartitionMap.copyOf(offsets);
+        epochs = PartitionMap.copyOf(epochs);
         shards = List.copyOf(shards);
-    }
-
-    private static <T> Map<Integer, T> sortedCopy(Map<Integer, T> map) {
-        if (map.size() != 1) {
-            return map.isEmpty() ? Map.of() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
-        }
-        Map.Entry<Integer, T> only = map.entrySet().iterator().next();
-        return Map.of(only.getKey(), only.getValue());
     }
 
     public Cursor(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs, KeyTrail trail) {

@@ -6,8 +6,9 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.PartitionMap;
 import io.braid.protocol.cursor.Position;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ final class CursorEpochs {
     private final Cluster cluster;
     private final Map<Integer, Integer> given;
     /** The epoch of each partition when the read first used it, or {@link Position#NO_EPOCH} if it had no leader. */
-    private final Map<Integer, Integer> leaders = new TreeMap<>();
+    private final Map<Integer, Integer> leaders = new HashMap<>();
 
     private TopicImage topic;
     /** The image from which {@link #topic} was taken, or null. */
@@ -116,11 +117,11 @@ final class CursorEpochs {
         return changed;
     }
 
-    /** Returns the end of a cursor whose offsets this read has reached. They must be in the order of their partitions. */
+    /** Returns the end of a cursor whose offsets this read has reached. */
     String suffix(Map<Integer, Long> offsets) {
-        Map<Integer, Long> epochs = new LinkedHashMap<>(2 * offsets.size());
+        PartitionMap.Builder<Long> epochs = new PartitionMap.Builder<>(offsets.size());
         offsets.forEach((partition, offset) -> add(epochs, partition, new Position(offset, epochOf(partition))));
-        return epochsText(epochs);
+        return epochsText(epochs.build());
     }
 
     /** Returns the ETag of an offset that this read has reached. */
@@ -133,12 +134,12 @@ final class CursorEpochs {
 
     /** Returns the end of a cursor. */
     String text(Map<Integer, Position> positions) {
-        Map<Integer, Long> epochs = new LinkedHashMap<>();
+        PartitionMap.Builder<Long> epochs = new PartitionMap.Builder<>(positions.size());
         positions.forEach((partition, position) -> add(epochs, partition, position));
-        return epochsText(epochs);
+        return epochsText(epochs.build());
     }
 
-    private static void add(Map<Integer, Long> epochs, int partition, Position position) {
+    private static void add(PartitionMap.Builder<Long> epochs, int partition, Position position) {
         if (position.hasEpoch()) {
             epochs.put(partition, (long) position.epoch());
         }

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.HttpError;
 import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.PartitionMap;
 import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.cursor.ShardProgress.Mark;
 import io.braid.protocol.message.ByteReader;
@@ -69,10 +70,11 @@ final class CursorText {
             return cursor;
         }
         String[] tag = text.substring(body.length() + 1).split("~", 2);
-        Map<Integer, Integer> epochs = new TreeMap<>();
+        PartitionMap.Builder<Integer> epochs =
+                new PartitionMap.Builder<>(cursor.offsets().size());
         Positions.parse(tag.length > 1 ? tag[1] : "")
                 .forEach((partition, epoch) -> epochs.put(partition, (int) Math.min(Integer.MAX_VALUE, epoch)));
-        return cursor.in(Uuid.fromString(tag[0]), epochs);
+        return cursor.in(Uuid.fromString(tag[0]), epochs.build());
     }
 
     private static Cursor parseHistory(String text, Optional<byte[]> key) {

@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.HttpError;
+import io.braid.protocol.cursor.PartitionMap;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -47,20 +48,22 @@ final class PackedPositions {
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 
-    static void parse(String text, Map<Integer, Long> into) {
+    static void parse(String text, PartitionMap.Builder<Long> into) {
         try {
             ByteReader in = new ByteReader(Base64.getUrlDecoder().decode(text.substring(PREFIX.length())));
             long partition = 0;
+            long count = 0;
             for (long value = 0; in.remaining() > 0; ) {
                 long run = in.readSigned();
                 boolean irregular = (run & 1) != 0;
                 value += run >> 1;
                 partition += irregular ? Integer.toUnsignedLong(in.readVarint()) : 0;
                 long length = irregular ? Integer.toUnsignedLong(in.readVarint()) + 1 : 1;
+                count += length;
                 if (value < 0
                         || value > MAX_NUMBER
                         || partition + length > Integer.MAX_VALUE
-                        || into.size() + length > RecordQuery.MAX_PARTITIONS) {
+                        || count > RecordQuery.MAX_PARTITIONS) {
                     throw new MalformedException("a number is out of range");
                 }
                 for (; length > 0; length--) {

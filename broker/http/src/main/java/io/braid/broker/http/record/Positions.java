@@ -1,9 +1,9 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.HttpError;
+import io.braid.protocol.cursor.PartitionMap;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -19,11 +19,11 @@ final class Positions {
     static boolean isPositions(String text) {
         return text.startsWith(PackedPositions.PREFIX)
                 || OBJECT.matcher(text).matches()
-                || (!text.isEmpty() && readPairs(text, new TreeMap<>()));
+                || (!text.isEmpty() && readPairs(text, new PartitionMap.Builder<>(0)));
     }
 
     static Map<Integer, Long> parse(String text) {
-        Map<Integer, Long> positions = new TreeMap<>();
+        PartitionMap.Builder<Long> positions = new PartitionMap.Builder<>(0);
         String pairs = OBJECT.matcher(text).matches() ? text.replaceAll("[{}\"\\s]", "") : text;
         if (text.startsWith(PackedPositions.PREFIX)) {
             int comma = text.indexOf(',');
@@ -33,11 +33,11 @@ final class Positions {
         if (!pairs.isEmpty() && !readPairs(pairs, positions)) {
             throw HttpError.invalid("invalid positions " + text + "; use the form 0:17,3:5");
         }
-        return positions;
+        return positions.build();
     }
 
     /** Returns false if the string is not a list of pairs. */
-    private static boolean readPairs(String text, Map<Integer, Long> into) {
+    private static boolean readPairs(String text, PartitionMap.Builder<Long> into) {
         for (int start = 0, end; start <= text.length(); start = end + 1) {
             int colon = endOfDigits(text, start, 9);
             end = endOfDigits(text, colon + 1, 18);

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.cursor.PartitionMap;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -44,7 +45,7 @@ final class RecordMerge {
         }
     }
 
-    private final Map<Integer, PartitionBuffer> buffers = new TreeMap<>();
+    private final Map<Integer, PartitionBuffer> buffers;
     private final PriorityQueue<PartitionBuffer> filled = new PriorityQueue<>();
     private final Map<Integer, Long> wanted = new TreeMap<>();
     private long heldBytes;
@@ -54,10 +55,10 @@ final class RecordMerge {
      * @param ends the offset at which this read stops in each partition
      */
     RecordMerge(Map<Integer, Long> from, Map<Integer, Long> ends) {
-        from.forEach((partition, offset) -> {
-            buffers.put(partition, new PartitionBuffer(partition, offset));
-            extend(partition, ends.get(partition));
-        });
+        PartitionMap.Builder<PartitionBuffer> lanes = new PartitionMap.Builder<>(from.size());
+        from.forEach((partition, offset) -> lanes.put(partition, new PartitionBuffer(partition, offset)));
+        buffers = lanes.build();
+        buffers.forEach((partition, lane) -> extend(partition, ends.get(partition)));
     }
 
     /** Moves the offset at which the read stops in a partition. */
@@ -69,13 +70,13 @@ final class RecordMerge {
 
     /** Returns the last known end of the partitions that pass a test or have no buffered record. */
     Map<Integer, Long> ends(IntPredicate selected) {
-        Map<Integer, Long> ends = new TreeMap<>();
+        PartitionMap.Builder<Long> ends = new PartitionMap.Builder<>(0);
         for (PartitionBuffer lane : buffers.values()) {
             if (lane.waiting.isEmpty() || selected.test(lane.partition)) {
                 ends.put(lane.partition, Math.max(lane.end, lane.scannedTo));
             }
         }
-        return ends;
+        return ends.build();
     }
 
     private void updateWanted(PartitionBuffer lane) {
@@ -170,11 +171,11 @@ final class RecordMerge {
 
     /** Returns the offset at which to resume in each partition. */
     Map<Integer, Long> positions() {
-        Map<Integer, Long> positions = new TreeMap<>();
+        PartitionMap.Builder<Long> positions = new PartitionMap.Builder<>(buffers.size());
         buffers.forEach((partition, lane) -> positions.put(
                 partition,
                 lane.waiting.isEmpty() ? lane.scannedTo : lane.waiting.element().offset()));
-        return positions;
+        return positions.build();
     }
 
     /** Returns whether all records have been emitted. */

@@ -8,6 +8,7 @@ import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ final class RecordReading {
     private boolean overQuota;
     private boolean atCorruption;
     /** Exceeds the end of a partition in which an open transaction hides records. */
-    private final Map<Integer, Long> highWatermarks = new TreeMap<>();
+    private final Map<Integer, Long> highWatermarks = new HashMap<>();
 
     private final Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
 
