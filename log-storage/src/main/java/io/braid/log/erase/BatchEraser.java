@@ -3,6 +3,7 @@ package io.braid.log.erase;
 import io.braid.log.compact.PartialBatches;
 import io.braid.log.segment.BatchFilter;
 import io.braid.log.table.PartitionKey;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
@@ -83,15 +84,14 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
         if (kept.cardinality() == BatchHeader.count(batch, at)) {
             return Optional.empty();
         }
-        return Optional.of(
-                kept.isEmpty()
-                        ? PartialBatches.headerOrMarker(batch)
-                        : PartialBatches.retain(
-                                batch,
-                                kept,
-                                0,
-                                BatchHeader.baseTimestamp(batch, at),
-                                maxTimestamp,
-                                BufferSupplier.NO_CACHING));
+        ByteBuffer rest = kept.isEmpty()
+                ? PartialBatches.headerOrMarker(batch)
+                : PartialBatches.retain(
+                        batch, kept, 0, BatchHeader.baseTimestamp(batch, at), maxTimestamp, BufferSupplier.NO_CACHING);
+        Invariants.check(
+                BatchHeader.baseOffset(rest, rest.position()) == BatchHeader.baseOffset(batch, at)
+                        && BatchHeader.lastOffset(rest, rest.position()) == BatchHeader.lastOffset(batch, at),
+                "an erasure keeps the offsets of a batch");
+        return Optional.of(rest);
     }
 }

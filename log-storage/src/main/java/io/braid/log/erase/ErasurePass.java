@@ -7,6 +7,7 @@ import io.braid.log.read.PartitionViews;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.TableReader;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.limit.RetryDelay;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -225,6 +226,11 @@ final class ErasurePass {
     private boolean purgeKeyIndex(
             CompactionView view, PartitionViews records, ErasurePolicy policy, CompactionBudget budget)
             throws IOException {
+        Invariants.check(
+                clean.containsAll(view.segments().all().stream()
+                        .filter(segment -> segment.firstLsn() < fenceLsn)
+                        .toList()),
+                "the key index is purged only after all segments below the fence are clean");
         purging = true;
         try (TableReader table = view.tables().reader()) {
             return log.purgeKeyIndex(

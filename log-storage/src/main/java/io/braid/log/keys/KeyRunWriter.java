@@ -1,6 +1,7 @@
 package io.braid.log.keys;
 
 import io.braid.log.disk.IoTask;
+import io.braid.protocol.invariant.Invariants;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -65,7 +66,11 @@ final class KeyRunWriter implements AutoCloseable {
             int copyAt,
             int copyBytes)
             throws IOException {
-        boolean newName = !Arrays.equals(name.array, 0, name.position, names, nameAt, nameEnd);
+        int order = Arrays.compareUnsigned(names, nameAt, nameEnd, name.array, 0, name.position);
+        boolean newName = order != 0;
+        Invariants.check(
+                newName ? order > 0 : inPartition > partition || (inPartition == partition && atOffset >= offset),
+                "a run's entries are sorted");
         if (newName) {
             name.position = 0;
             name.put(names, nameAt, nameEnd - nameAt);

@@ -9,6 +9,7 @@ import io.braid.log.remote.RemoteWaits;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.StateRuns;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -338,6 +339,8 @@ final class OpenIndex {
     }
 
     private void publish(List<KeyRun> runs, List<KeyTail> tails) {
+        Invariants.checkOrder(state.lsn(), follower.lsn(), "the index never moves back in the log");
+        Invariants.checkOrder(runsLsn, follower.lsn(), "the runs have only entries that the index has read");
         state = new State(runs, state.hashRuns(), tails, follower.lsn(), state.purges());
         long unflushed = 0;
         for (KeyTail tail : tails) {
@@ -505,6 +508,7 @@ final class OpenIndex {
     }
 
     private void swap(List<KeyRun> old, KeyRun run, List<KeyTail> tails) {
+        Invariants.check(state.runs().containsAll(old), "a run is replaced only once");
         List<KeyRun> removed = new ArrayList<>(old);
         List<KeyRun> kept = new ArrayList<>(state.runs());
         kept.removeAll(old);

@@ -7,6 +7,7 @@ import io.braid.broker.data.WriteResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyRequirement;
 import io.netty.util.concurrent.EventExecutor;
@@ -169,6 +170,7 @@ final class AppendQueue {
             loop.execute(this::flush);
         }
         batch.lane = batch.partition.lanes.nextClearBit(0);
+        Invariants.check(batch.lane < MAX_LANES, "a batch is queued only if its partition has a free lane");
         batch.partition.lanes.set(batch.lane);
         queued.add(batch);
     }
@@ -264,6 +266,7 @@ final class AppendQueue {
     }
 
     private void release(Batch batch) {
+        Invariants.expect(batch.partition.lanes.get(batch.lane), "a batch holds its lane until it has a result");
         batch.partition.lanes.clear(batch.lane);
         if (!batch.partition.waiting.isEmpty()) {
             enqueue(batch.partition.waiting.remove());

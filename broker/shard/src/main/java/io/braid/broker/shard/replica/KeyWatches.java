@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.image.CopyKey;
+import io.braid.protocol.invariant.Invariants;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -53,6 +54,7 @@ final class KeyWatches {
         }
 
         void release() {
+            Invariants.check(users > 0, "each append releases a watch once");
             if (--users == 0) {
                 partition.byHash.remove(hash);
                 partition.trackedFrom = Math.max(partition.trackedFrom, writtenBelow);
