@@ -11,6 +11,7 @@ import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.KeyedAppend;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
@@ -224,7 +225,7 @@ public final class Appends {
 
         /** Stage 4: sends one task to each shard, and a separate one for each condition on a key. */
         private void submit() {
-            Map<Integer, List<PartitionAppend>> byShard = new LinkedHashMap<>();
+            Map<Integer, List<ClientAppend>> byShard = new LinkedHashMap<>();
             List<PartitionProduce> byKey = new ArrayList<>(0);
             Optional<TransactionalWriter> writer = Optional.empty();
             boolean severalWriters = false;
@@ -240,7 +241,7 @@ public final class Appends {
                         byKey.add(p);
                     } else if (due) {
                         byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>())
-                                .add(p.append());
+                                .add(p.append().sentBy(call.caller().principal()));
                     }
                     if (p.writer().isPresent()) {
                         severalWriters |= writer.isPresent() && !writer.equals(p.writer());
@@ -263,20 +264,19 @@ public final class Appends {
             left.set(byShard.size() + byKey.size() + 1);
             long deadlineMs = shards.runtime().steadyMs() + Math.max(0, options.timeoutMs());
             Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
-            for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
+            for (Map.Entry<Integer, List<ClientAppend>> each : byShard.entrySet()) {
                 MetadataFence fence = MetadataFence.of(validated, each.getKey(), image, options.copiedVersion());
-                each.getValue()
-                        .forEach(append ->
-                                append.fencedBy(fence).sentBy(call.caller().principal()));
+                List<PartitionAppend> appends = new ArrayList<>(each.getValue().size());
+                each.getValue().forEach(append -> appends.add(append.fencedBy(fence)));
                 tasks.put(
                         each.getKey(),
-                        new AppendTask(each.getValue(), options.allAcks(), deadlineMs, writer, Optional.empty(), this));
+                        new AppendTask(appends, options.allAcks(), deadlineMs, writer, Optional.empty(), this));
             }
             shards.append(tasks);
             for (PartitionProduce p : byKey) {
                 p.append()
-                        .fencedBy(MetadataFence.of(validated, p.shardId(), image))
-                        .sentBy(call.caller().principal());
+                        .sentBy(call.caller().principal())
+                        .fencedBy(MetadataFence.of(validated, p.shardId(), image));
                 TopicImage topic = validated.topic(p.topicId()).orElseThrow();
                 Function<byte[], KeyedAppend.Lookup> lookup = key -> keys.of(topic, p.partition(), key);
                 shards.append(Map.of(

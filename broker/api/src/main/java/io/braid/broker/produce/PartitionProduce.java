@@ -4,6 +4,7 @@ import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.EndCheck;
 import io.braid.broker.shard.replica.KeyCheck;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -71,7 +72,7 @@ final class PartitionProduce extends ResolvedPartition {
     private String message;
     private List<CheckedBatch.BadRecord> badRecords = List.of();
     private CheckedBatch checked;
-    private PartitionAppend append;
+    private ClientAppend append;
     private Optional<TransactionalWriter> writer = Optional.empty();
 
     /** @param forwarded whether the request came through a gateway */
@@ -495,7 +496,7 @@ final class PartitionProduce extends ResolvedPartition {
     }
 
     /** Returns the append, or null if the partition was rejected before it reached a shard. */
-    PartitionAppend append() {
+    ClientAppend append() {
         return append;
     }
 

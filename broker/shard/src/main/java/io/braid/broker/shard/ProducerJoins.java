@@ -1,6 +1,6 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.FencedAppend;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.Participant;
@@ -88,7 +88,7 @@ final class ProducerJoins {
     }
 
     private static boolean involvesMove(AppendTask task) {
-        return isHandover(task) || task.appends().stream().anyMatch(PartitionAppend::isRelocated);
+        return isHandover(task) || task.appends().stream().anyMatch(append -> append instanceof FencedAppend fenced && fenced.relocation().isPresent());
     }
 
     private static boolean isHandover(AppendTask task) {

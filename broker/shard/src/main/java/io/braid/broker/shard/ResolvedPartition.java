@@ -2,7 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.FetchInterest;
-import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
@@ -158,8 +158,8 @@ public class ResolvedPartition {
     }
 
     /** Creates the append of a producer's batch. */
-    public final PartitionAppend newAppend(ByteBuffer batch, Durability durability, long logAppendTimeMs) {
-        return new PartitionAppend(topicId, storedAs(), batch, durability, logAppendTimeMs);
+    public final ClientAppend newAppend(ByteBuffer batch, Durability durability, long logAppendTimeMs) {
+        return new ClientAppend(topicId, storedAs(), batch, durability, logAppendTimeMs);
     }
 
     /** Creates the append of batches that keep their offsets. */

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.StreamCheck;
@@ -146,14 +147,14 @@ public final class StreamExpiry implements Component {
                 StreamState state = partition == null ? StreamState.NONE : partition.stream();
                 StreamCheck check = StreamCheck.of(StreamChange.QUERY, image, topic, runtime::wallMs);
                 if (reader == null || check.isExpired(state) || check.renews(state)) {
-                    queries.add(new PartitionAppend(
+                    queries.add(new ClientAppend(
                                     topic.id(),
                                     topic.storedAs(0),
                                     PartitionAppend.noBatch(),
                                     Durability.replicated(1),
                                     -1)
-                            .onlyIf(List.of(check))
-                            .fencedBy(MetadataFence.of(image, shardId, metadata::image)));
+                            .fencedBy(MetadataFence.of(image, shardId, metadata::image))
+                            .onlyIf(List.of(check)));
                 }
             }
         }

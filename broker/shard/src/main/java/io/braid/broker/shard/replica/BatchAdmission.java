@@ -10,12 +10,12 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
     boolean admit(PartitionAppend append, LeaderState leader) {
         if (leader == null
                 || leader.isLeaving()
-                || append.isFenced(leader.leaderEpoch())
+                || (append instanceof FencedAppend fenced && fenced.isFenced(leader.leaderEpoch()))
                 || (!append.isCopy() && !replica.isWritable(append.topicId(), append.partition()))) {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if (append.isTopicDeleted() || replica.isDying(append.topicId())) {
+        } else if ((append instanceof FencedAppend fenced && fenced.isTopicDeleted()) || replica.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
-        } else if (append.awaitsRestore()) {
+        } else if (append instanceof ClientAppend sent && sent.awaitsRestore()) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
         } else if (!leader.hasEnoughInSync(append.durability())) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append, leader));

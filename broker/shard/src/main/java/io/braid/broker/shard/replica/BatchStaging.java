@@ -7,6 +7,7 @@ import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.StreamState;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.StreamChange;
@@ -88,7 +89,7 @@ final class BatchStaging {
             append.decided(verdict.get(), store.nextLsn());
             return;
         }
-        if (opensTransaction(append, row, producerId) && !transactionLimit.tryAdd(append.user(), row, producerId)) {
+        if (opensTransaction(append, row, producerId) && !transactionLimit.tryAdd(userOf(append), row, producerId)) {
             append.fail(Errors.POLICY_VIOLATION, transactionLimit.rejection());
             return;
         }
@@ -145,6 +146,10 @@ final class BatchStaging {
         return CommandId.isCommand(producerId)
                 ? CommandCheck.isNew(append, row, store)
                 : checkTransactional(append, row, producerId) && inSequence(append, row);
+    }
+
+    private static Principal userOf(PartitionAppend append) {
+        return append instanceof ClientAppend sent ? sent.user() : Principal.ANONYMOUS;
     }
 
     private boolean opensTransaction(PartitionAppend append, int row, long producerId) {

@@ -6,7 +6,7 @@ import io.braid.log.table.PartitionKey;
 import org.apache.kafka.common.Uuid;
 
 /** Carries a {@link PartitionCopy} of a link, move or restore through the stages of an append. Its buffer has any number of batches. */
-final class CopyAppend extends PartitionAppend {
+final class CopyAppend extends FencedAppend {
     private final PartitionCopy copy;
 
     CopyAppend(Uuid topicId, int partition, PartitionCopy copy, Durability durability) {

@@ -51,7 +51,7 @@ public final class KeyCheck implements Precondition {
     private boolean outdated;
 
     /**
-     * @param hash the key's hash, as in {@link PartitionAppend#withKeys}
+     * @param hash the key's hash, as in {@link ClientAppend#withKeys}
      * @param lastTimestampMs the producer's timestamp of the batch's last record
      */
     public KeyCheck(byte[] key, int hash, KeyVersion expected, Mode mode, long lastTimestampMs) {

@@ -81,11 +81,11 @@ final class KeyWatches {
         if (partition == null) {
             return;
         }
-        if (append.keyHashes() == null) {
+        if (!(append instanceof ClientAppend sent) || sent.keyHashes() == null) {
             onUnknownKeys(append);
             return;
         }
-        for (int hash : append.keyHashes()) {
+        for (int hash : sent.keyHashes()) {
             Watch watch = partition.byHash.get(hash);
             if (watch == null) {
                 partition.trackedFrom = endOffset;

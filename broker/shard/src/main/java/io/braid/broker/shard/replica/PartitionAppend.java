@@ -1,8 +1,6 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.image.Relocation;
 import io.braid.log.config.Durability;
-import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,9 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>An event loop creates it, the shard thread owns it until the append completes, and the thread that builds the
  * response then reads it. The batch is a slice of the request's frame and is valid until the response is sent.
  *
- * <p>A feature adds a {@link Precondition}, and reports through its verdict. Copies from other logs are {@link CopyAppend}s.
+ * <p>A feature adds a {@link Precondition}, and reports through its verdict. Only coordinators use this class itself: clients send
+ * {@link ClientAppend}s, and copies from other logs are {@link CopyAppend}s.
  */
-public sealed class PartitionAppend permits CopyAppend {
+public sealed class PartitionAppend permits FencedAppend {
     private final Uuid topicId;
     private final int partition;
     private final ByteBuffer batch;
@@ -33,15 +32,9 @@ public sealed class PartitionAppend permits CopyAppend {
     private long ackLsn = -1;
     private int row = -1;
     private int leaderEpoch = -1;
-    private long placement;
-    private int[] keyHashes;
     private Conditions conditions = Conditions.NONE;
     /** Null unless a condition has kept the batch out of the log. */
     private Precondition.Verdict verdict;
-    /** Null for batches of internal topics, which are never deleted. */
-    private MetadataFence fence;
-
-    private Principal user = Principal.ANONYMOUS;
     /** Whether the error depends on entries that are not known to be committed. */
     private boolean provisional;
 
@@ -79,7 +72,7 @@ public sealed class PartitionAppend permits CopyAppend {
         return BatchHeader.producerId(batch, batch.position());
     }
 
-    /** Sets the conditions, in the order of their checks. A {@link KeyCheck} also needs {@link #withKeys}. */
+    /** Sets the conditions, in the order of their checks. A {@link KeyCheck} also needs {@link ClientAppend#withKeys}. */
     public PartitionAppend onlyIf(List<Precondition> all) {
         conditions = new Conditions(all);
         return this;
@@ -96,22 +89,6 @@ public sealed class PartitionAppend permits CopyAppend {
     /** Returns the partition's leader epoch in which the batch was checked against the log, or -1. */
     public int leaderEpoch() {
         return leaderEpoch;
-    }
-
-    /**
-     * Describes the keys of a producer's batch.
-     *
-     * @param fingerprint the key placement against which the batch was validated
-     * @param hashes the hash of each key, or null if they are unknown
-     */
-    public PartitionAppend withKeys(long fingerprint, int[] hashes) {
-        placement = fingerprint;
-        keyHashes = hashes;
-        return this;
-    }
-
-    int[] keyHashes() {
-        return keyHashes;
     }
 
     /** Returns the batch of a stream's query, which is never stored. */
@@ -142,53 +119,6 @@ public sealed class PartitionAppend permits CopyAppend {
 
     long endOffsetFrom(long firstOffset) {
         return firstOffset + BatchHeader.lastOffsetDelta(batch, batch.position()) + 1;
-    }
-
-    /** Makes the append depend on the metadata against which the batch was validated. */
-    public PartitionAppend fencedBy(MetadataFence metadata) {
-        fence = metadata;
-        return this;
-    }
-
-    boolean isFenced(int leaderEpoch) {
-        return fence != null
-                && (fence.fences(leaderEpoch)
-                        || (!isCopy() && fence.hasMoved(topicId, partition))
-                        || (placement != 0
-                                && fence.hasOtherPlacement(
-                                        topicId, placement, !conditions.keys().isEmpty())));
-    }
-
-    /** Returns null for an internal topic. */
-    MetadataFence fence() {
-        return fence;
-    }
-
-    Optional<Relocation> relocation() {
-        return fence == null ? Optional.empty() : fence.relocation(topicId, partition);
-    }
-
-    /** Returns whether the partition is moving or has ever moved. */
-    public boolean isRelocated() {
-        return relocation().isPresent();
-    }
-
-    boolean isTopicDeleted() {
-        return fence != null && fence.isDeleted(topicId);
-    }
-
-    /** Returns whether this is a producer's batch for a partition that is being restored. */
-    boolean awaitsRestore() {
-        return !isCopy() && fence != null && fence.isRestoring(topicId, partition);
-    }
-
-    /** Sets the user who is charged if the batch opens a transaction. */
-    public void sentBy(Principal sender) {
-        user = sender;
-    }
-
-    Principal user() {
-        return user;
     }
 
     public Uuid topicId() {

@@ -139,7 +139,7 @@ public final class PartitionCopy {
     }
 
     /** Returns the form in which a shard queues this change. */
-    public PartitionAppend asAppend() {
+    public FencedAppend asAppend() {
         return append;
     }
 

@@ -37,7 +37,7 @@ class KeyWatchesTest {
         f.write(leader, TestBatches.plain(0, keys.length, 1).withKeys(1, keys));
     }
 
-    private static PartitionAppend conditional(PartitionAppend append, int key, long expected) {
+    private static PartitionAppend conditional(ClientAppend append, int key, long expected) {
         var version = new KeyVersion(TestBatches.TOPIC, 1, expected, 0);
         return append.withKeys(1, new int[] {key})
                 .onlyIf(List.of(new KeyCheck(new byte[] {(byte) key}, key, version, KeyCheck.Mode.ALONE, 0)));

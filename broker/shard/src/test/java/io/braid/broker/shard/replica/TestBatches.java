@@ -15,32 +15,32 @@ public final class TestBatches {
     private TestBatches() {}
 
     /** A batch of a producer that is not idempotent. */
-    public static PartitionAppend plain(int partition, int records, int minInSync) {
-        return new PartitionAppend(
+    public static ClientAppend plain(int partition, int records, int minInSync) {
+        return new ClientAppend(
                 TOPIC, partition, batch(-1, (short) -1, -1, records), Durability.replicated(minInSync), -1);
     }
 
     /** The first batch of an idempotent producer with acks=all and default settings. */
-    public static PartitionAppend flushed(int partition) {
-        return new PartitionAppend(
+    public static ClientAppend flushed(int partition) {
+        return new ClientAppend(
                 TOPIC, partition, batch(PRODUCER, (short) 0, 0, 1), new Durability(Durability.BY_REPLICAS, 1), -1);
     }
 
-    public static PartitionAppend plain(int partition, int records, Durability durability) {
-        return new PartitionAppend(TOPIC, partition, batch(-1, (short) -1, -1, records), durability, -1);
+    public static ClientAppend plain(int partition, int records, Durability durability) {
+        return new ClientAppend(TOPIC, partition, batch(-1, (short) -1, -1, records), durability, -1);
     }
 
-    public static PartitionAppend sequenced(int partition, int sequence, int records, int minInSync) {
-        return new PartitionAppend(
+    public static ClientAppend sequenced(int partition, int sequence, int records, int minInSync) {
+        return new ClientAppend(
                 TOPIC, partition, batch(PRODUCER, (short) 0, sequence, records), Durability.replicated(minInSync), -1);
     }
 
     /** A batch of a transaction. */
-    public static PartitionAppend transactional(int partition, int epoch, int sequence, int records, int minInSync) {
+    public static ClientAppend transactional(int partition, int epoch, int sequence, int records, int minInSync) {
         ByteBuffer batch = MemoryRecords.withTransactionalRecords(
                         Compression.NONE, PRODUCER, (short) epoch, sequence, records(records))
                 .buffer();
-        return new PartitionAppend(TOPIC, partition, batch, Durability.replicated(minInSync), -1);
+        return new ClientAppend(TOPIC, partition, batch, Durability.replicated(minInSync), -1);
     }
 
     static ByteBuffer batch(long producer, short epoch, int sequence, int count) {
