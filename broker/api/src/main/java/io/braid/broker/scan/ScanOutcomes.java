@@ -7,6 +7,7 @@ import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.scan.ScannedBatches;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -20,6 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Marks the aborted and unstable batches of a pass, from snapshots of their partitions that are taken after the read.
  * A later snapshot is valid, because the outcome of a transaction never changes. Used by one thread at a time, except
  * that each shard completes its own queries.
+ *
+ * <p>With read_uncommitted, only atomic appends matter. Such a client skips nothing itself, so it receives a rejected one as an empty batch.
  */
 final class ScanOutcomes {
     private static final class Query {
@@ -52,9 +55,11 @@ final class ScanOutcomes {
 
     private final Map<LogScan, Int2ObjectHashMap<Query>> queries = new LinkedHashMap<>();
     private final PartitionReads<Query> reads = new PartitionReads<>();
+    private final boolean committed;
     private int count;
 
-    ScanOutcomes(List<LogScan> scans) {
+    ScanOutcomes(List<LogScan> scans, boolean committed) {
+        this.committed = committed;
         for (LogScan scan : scans) {
             if (!scan.committed().log().decided() && scan.sizeInBytes() > 0) {
                 add(scan);
@@ -64,8 +69,10 @@ final class ScanOutcomes {
 
     private void add(LogScan scan) {
         Int2ObjectHashMap<Query> partitions = new Int2ObjectHashMap<>();
-        queries.put(scan, partitions);
         scan.batches().forEach((partition, kind, firstOffset, batch) -> {
+            if (!committed && !isAbortable(batch)) {
+                return;
+            }
             Query query = partitions.get(partition);
             if (query == null) {
                 query = new Query(scan, partition);
@@ -75,10 +82,19 @@ final class ScanOutcomes {
             }
             query.transactional |= isAbortable(batch);
         });
+        if (!partitions.isEmpty()) {
+            queries.put(scan, partitions);
+        }
     }
 
-    private static boolean isAbortable(ByteBuffer batch) {
-        return BatchHeader.isTransactional(batch, 0) && !BatchHeader.isControl(batch, 0);
+    private boolean isAbortable(ByteBuffer batch) {
+        return BatchHeader.isTransactional(batch, 0)
+                && !BatchHeader.isControl(batch, 0)
+                && (committed || CommandId.isCommand(BatchHeader.producerId(batch, 0)));
+    }
+
+    boolean isEmpty() {
+        return count == 0;
     }
 
     /** Takes the snapshots. {@code onDone} runs on any thread, and must lead to a call of {@link #apply}. */
@@ -102,10 +118,10 @@ final class ScanOutcomes {
 
     void apply() {
         reads.loadCold();
-        queries.forEach(ScanOutcomes::mark);
+        queries.forEach(this::mark);
     }
 
-    private static void mark(LogScan scan, Int2ObjectHashMap<Query> partitions) {
+    private void mark(LogScan scan, Int2ObjectHashMap<Query> partitions) {
         for (Query query : partitions.values()) {
             if (query.error() != Errors.NONE) {
                 scan.discard(query.error());
@@ -121,18 +137,30 @@ final class ScanOutcomes {
         }
         ScannedBatches.Builder marked = new ScannedBatches.Builder();
         scan.batches().forEach((partition, kind, firstOffset, batch) -> {
-            PartitionSnapshot now = partitions.get(partition).snapshot;
+            Query query = partitions.get(partition);
+            PartitionSnapshot now = query == null ? null : query.snapshot;
             if (now == null) {
                 marked.add(partition, kind, firstOffset, batch, 0);
             } else if (BatchHeader.lastOffset(batch, 0) >= now.logStartOffset()) {
-                marked.add(partition, kindOf(batch, now), now.logStartOffset(), batch, 0);
+                ScannedBatches.Kind outcome = kindOf(batch, now);
+                if (outcome == ScannedBatches.Kind.ABORTED && !committed) {
+                    marked.add(partition, kind, now.logStartOffset(), withoutRecords(batch), 0);
+                } else {
+                    marked.add(partition, outcome, now.logStartOffset(), batch, 0);
+                }
             }
         });
         scan.replaceBatches(marked.build());
     }
 
-    private static ScannedBatches.Kind kindOf(ByteBuffer batch, PartitionSnapshot partition) {
-        if (BatchHeader.lastOffset(batch, 0) >= partition.lastStableOffset()) {
+    private static ByteBuffer withoutRecords(ByteBuffer batch) {
+        ByteBuffer empty = ByteBuffer.allocate(BatchHeader.SIZE).put(0, batch, 0, BatchHeader.SIZE);
+        BatchHeader.setUncompressed(empty, 0, 0, BatchHeader.SIZE);
+        return empty;
+    }
+
+    private ScannedBatches.Kind kindOf(ByteBuffer batch, PartitionSnapshot partition) {
+        if (BatchHeader.lastOffset(batch, 0) >= partition.endOffset(committed)) {
             return ScannedBatches.Kind.UNSTABLE;
         }
         return isAbortable(batch)

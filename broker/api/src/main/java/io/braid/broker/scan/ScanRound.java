@@ -181,11 +181,11 @@ final class ScanRound {
     }
 
     private void lookUpOutcomes() {
-        if (!request.readCommitted()) {
+        ScanOutcomes outcomes = new ScanOutcomes(scans, request.readCommitted());
+        if (outcomes.isEmpty()) {
             onEventLoop(this::conclude);
             return;
         }
-        ScanOutcomes outcomes = new ScanOutcomes(scans);
         Runnable apply = () -> {
             outcomes.apply();
             onEventLoop(this::conclude);
