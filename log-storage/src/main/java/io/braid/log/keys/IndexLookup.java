@@ -152,7 +152,7 @@ final class IndexLookup implements KeyLookup {
     }
 
     @Override
-    public byte[] keyOf(byte[] term) throws IOException {
+    public byte[] keyOf(byte[] term, LoggedKeys log) throws IOException {
         if (!KeyTerms.isLong(term.length)) {
             return term;
         }
@@ -160,8 +160,10 @@ final class IndexLookup implements KeyLookup {
         IntArrayList partitions = new IntArrayList();
         addPartitions(wanted, partitions);
         for (int storedAs : partitions.toIntArray()) {
-            for (Union entries = offsets(List.of(wanted), storedAs, Long.MAX_VALUE, false); entries.next() != END; ) {
-                byte[] key = entries.referencedKey();
+            Union entries = offsets(List.of(wanted), storedAs, Long.MAX_VALUE, false);
+            for (long offset = entries.next(); offset != END; offset = entries.next()) {
+                byte[] referenced = entries.referencedKey();
+                byte[] key = referenced == null ? log.keyAt(storedAs, offset) : referenced;
                 if (key != null) {
                     return key;
                 }

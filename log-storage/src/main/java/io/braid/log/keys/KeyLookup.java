@@ -39,6 +39,13 @@ public interface KeyLookup extends AutoCloseable {
         byte[] next() throws IOException;
     }
 
+    /** Reads the keys that are too long for the index. */
+    @FunctionalInterface
+    interface LoggedKeys {
+        /** Returns null if the log no longer has the record. */
+        byte[] keyAt(int storedAs, long offset) throws IOException;
+    }
+
     /** Returns the stored numbers of the partitions with a candidate, in ascending order. */
     int[] partitions(byte[] key) throws IOException;
 
@@ -48,8 +55,12 @@ public interface KeyLookup extends AutoCloseable {
      */
     Keys keys(byte[] prefix, byte[] from) throws IOException;
 
-    /** Returns the key of a term that {@link #keys} has returned, or null if the index has no {@link KeyReference} to it. */
-    byte[] keyOf(byte[] term) throws IOException;
+    /**
+     * Returns the key of a term that {@link #keys} has returned, or null if no candidate has one.
+     *
+     * @param log is asked about the candidates without a {@link KeyReference}, newest first
+     */
+    byte[] keyOf(byte[] term, LoggedKeys log) throws IOException;
 
     /** Returns whether a key has a candidate above an offset, even in a lookup for a header. */
     boolean hasLater(byte[] key, int storedAs, long offset) throws IOException;

@@ -25,10 +25,8 @@ final class KeyListing {
         private KeyLookup lookup;
         private KeyLookup.Keys keys;
 
-        /** The current term and its key. Both are null after the last. */
+        /** The current term, or null after the last. */
         private byte[] head;
-
-        private byte[] key;
 
         Source(ShardRead shard) {
             this.shard = shard;
@@ -44,26 +42,44 @@ final class KeyListing {
                 partial |= shard.mayLackKeys();
                 lookup = shard.lookup();
             }
-            while (head != null && (Arrays.compareUnsigned(head, from) < 0 || key == null || shard.isErased(key))) {
+            while (head != null && (Arrays.compareUnsigned(head, from) < 0 || isErased())) {
                 work.checkSlice();
-                partial |= key == null;
                 advance();
             }
             return head;
         }
 
         private void advance() throws IOException {
-            byte[] term = keys.next();
-            key = term == null ? null : shard.lookup().keyOf(term);
-            head = term;
+            head = keys.next();
             work.spend(shard.lookup().takeCost());
+        }
+
+        private boolean isErased() throws IOException {
+            return !KeyTerms.isLong(head.length) && shard.isErased(head);
+        }
+
+        /** Returns the key of the current term, or null if it has no record or {@link #lacksSnapshot}. */
+        byte[] key() throws IOException {
+            return shard.lookup().keyOf(head, this::keyAt);
+        }
+
+        private byte[] keyAt(int storedAs, long offset) throws IOException {
+            work.requireReader();
+            int index = shard.partitionAt(storedAs);
+            PartitionRead partition = index < 0 ? null : search.include(index);
+            lacksSnapshot |= partition != null && partition.snapshot() == null;
+            return partition == null || lacksSnapshot ? null : partition.keyAt(offset, MAX_LOGGED_KEY_BYTES);
         }
     }
 
     /** The candidates end at this size, which only long keys reach. */
     private static final int MAX_KEY_BYTES = KeyApis.MAX_LISTED_KEYS * KeyTerms.HEAD_BYTES;
 
+    /** A listing omits a longer key, which only compression or a raised {@code max.message.bytes} admits. */
+    private static final int MAX_LOGGED_KEY_BYTES = 1 << 20;
+
     private final Listing listing;
+    private final KeySearch search;
     private final ReadWork work;
     private final List<Source> sources;
     private final List<byte[]> candidates = new ArrayList<>();
@@ -72,25 +88,40 @@ final class KeyListing {
     private boolean ended;
     private boolean partial;
 
-    KeyListing(Listing listing, List<ShardRead> shards, ReadWork work) {
+    /** Whether only the log has the next key, in a partition that was not captured. */
+    private boolean lacksSnapshot;
+
+    KeyListing(Listing listing, KeySearch search, ReadWork work) {
+        this.search = search;
         this.listing = listing;
         this.work = work;
         this.from = listing.from();
-        this.sources = shards.stream().map(Source::new).toList();
+        this.sources = search.shards().stream().map(Source::new).toList();
     }
 
-    /** Returns up to the limit of keys, in order. The shards must be open. */
-    List<byte[]> candidates() throws IOException {
+    /** Returns up to the limit of keys, in order. The shards must be open. After an empty result, capture them and call it again. */
+    Optional<List<byte[]>> candidates() throws IOException {
+        lacksSnapshot = false;
         for (Source next = next(); next != null; next = next()) {
             if (candidates.size() == listing.limit() || keyBytes >= MAX_KEY_BYTES) {
-                return candidates;
+                return Optional.of(candidates);
             }
-            candidates.add(next.key);
-            keyBytes += next.key.length;
-            from = KeyTerms.after(next.key);
+            byte[] key = next.key();
+            if (lacksSnapshot) {
+                return Optional.empty();
+            }
+            if (key == null || (key.length == 0 && next.head.length > 0)) {
+                partial |= key != null;
+                next.advance();
+                work.checkSlice();
+            } else {
+                candidates.add(key);
+                keyBytes += key.length;
+                from = Arrays.copyOf(next.head, next.head.length + 1);
+            }
         }
         ended = true;
-        return candidates;
+        return Optional.of(candidates);
     }
 
     private Source next() throws IOException {

@@ -63,11 +63,10 @@ final class KeySearch {
         plan.partitions().forEach(this::include);
     }
 
-    private void include(int partition) {
+    /** Adds a partition to the next capture of its shard. Returns null if another broker leads it. */
+    PartitionRead include(int partition) {
         ShardRead shard = shardsById.get(plan.topic().shardOf(partition));
-        if (shard != null) {
-            partitions.computeIfAbsent(partition, shard::add);
-        }
+        return shard == null ? null : partitions.computeIfAbsent(partition, shard::add);
     }
 
     /** Returns the shards that still matter. */

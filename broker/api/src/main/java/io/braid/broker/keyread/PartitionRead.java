@@ -14,6 +14,7 @@ import io.braid.log.read.PartitionView;
 import io.braid.protocol.keys.EncodedHeaders;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** The snapshot of one partition for one request. Used by one thread at a time. */
 final class PartitionRead extends ResolvedPartition {
@@ -89,6 +91,36 @@ final class PartitionRead extends ResolvedPartition {
     /** Requires a partition with records. */
     PartitionView view() {
         return (PartitionView) snapshot.view().orElseThrow();
+    }
+
+    /** Returns the key at an offset, or null if the log has no record there. The result is empty if the key exceeds the limit. Blocks. */
+    byte[] keyAt(long offset, int maxBytes) throws IOException {
+        if (offset < snapshot.logStartOffset() || offset >= snapshot.highWatermark()) {
+            return null;
+        }
+        ReadWork work = shard.work();
+        PartitionView.BatchUse<byte[]> search = new PartitionView.BatchUse<>() {
+            @Override
+            public byte[] onBatch(ByteBuffer batch) throws IOException {
+                work.spend(batch.limit());
+                try (RecordStream records = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+                    while (records.next() && records.offset() <= offset) {
+                        work.spend(records.sizeInBytes());
+                        if (records.offset() == offset && !BatchHeader.isControl(batch, 0)) {
+                            int length = records.readVarint();
+                            return length < 0 ? null : records.readBytes(length > maxBytes ? 0 : length);
+                        }
+                    }
+                    return null;
+                }
+            }
+
+            @Override
+            public byte[] onGap(long nextOffset) {
+                return null;
+            }
+        };
+        return view().withBatch(offset, snapshot.lastStableOffset(), PartitionView.MAY_BLOCK, work.sliceStartNs(), search);
     }
 
     /** Returns the last range of lost records that starts below an offset. Any key may have had records there. */

@@ -109,7 +109,7 @@ final class ReadKeysRound {
                 work.requireReader();
             }
             listing = request.listing()
-                    .map(wanted -> new KeyListing(wanted, search.shards(), work))
+                    .map(wanted -> new KeyListing(wanted, search, work))
                     .orElse(null);
             Step first = listing != null ? this::list : plan.isWide() ? this::discover : this::read;
             if (leadership.isRecent().test(imageVersion)) {
@@ -165,7 +165,13 @@ final class ReadKeysRound {
 
     private void list() throws IOException {
         openShards();
-        search.select(listing.candidates());
+        Optional<List<byte[]>> candidates = listing.candidates();
+        if (candidates.isEmpty()) {
+            search.close();
+            onReader(() -> capture(this::list));
+            return;
+        }
+        search.select(candidates.get());
         run(plan.isWide() ? this::discover : this::read);
     }
 

@@ -122,12 +122,20 @@ final class ShardRead {
     void findPartitions(byte[] key, List<Integer> found) throws IOException {
         work.checkSlice();
         for (int storedAs : lookup().partitions(key)) {
-            int partition = topic.partitionAt(storedAs);
-            if (partition >= 0 && partition < topic.partitionCount() && topic.shardOf(partition) == shardId) {
+            int partition = partitionAt(storedAs);
+            if (partition >= 0) {
                 found.add(partition);
             }
         }
         work.spend(lookup.takeCost());
+    }
+
+    /** Returns the partition that clients read from a copy in this shard, or -1. */
+    int partitionAt(int storedAs) {
+        int partition = topic.partitionAt(storedAs);
+        return partition >= 0 && partition < topic.partitionCount() && topic.shardOf(partition) == shardId
+                ? partition
+                : -1;
     }
 
     /** Returns whether a listing may omit keys of this shard. */

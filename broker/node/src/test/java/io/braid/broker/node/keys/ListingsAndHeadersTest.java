@@ -214,6 +214,31 @@ class ListingsAndHeadersTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, none", "40, gzip"})
+    void listsKeysThatOnlyTheLogHas(int partitions, String codec) throws Exception {
+        String name = "huge-" + partitions;
+        cluster.createTopic(name, partitions, Map.of("key.index", "true", "key.partitioner", "murmur2"));
+        List<String> keys = IntStream.range(10, 40)
+                .mapToObj(i -> i + "k".repeat(i % 3 == 0 ? 0 : 40_000))
+                .toList();
+        try (var producer = cluster.node(1).producer("compression.type", codec)) {
+            keys.forEach(key -> producer.send(new ProducerRecord<>(name, bytes(key), bytes("v"))));
+            producer.send(new ProducerRecord<>(name, bytes(keys.get(0)), null)).get();
+        }
+
+        for (TestHttpClient http : nodes) {
+            List<String> listed = new ArrayList<>();
+            for (String after = ""; after != null; ) {
+                JsonNode page = get(http, "/v1/topics/" + name + "/keys?limit=20&after=" + after);
+                assertThat(page.has("partial")).isFalse();
+                listed.addAll(page.findValuesAsText("key"));
+                after = page.path("next").textValue();
+            }
+            assertThat(listed.equals(keys.subList(1, keys.size()))).isTrue();
+        }
+    }
+
     @Test
     void erasureRemovesKeysAndHeaderValuesFromResultsAndFiles() throws Exception {
         cluster.createTopic(
@@ -233,7 +258,9 @@ class ListingsAndHeadersTest {
         }
         TestHttpClient http = nodes.get(1);
         String topic = "/v1/topics/people";
-        assertThat(get(http, topic + "/keys").path("partial").asBoolean()).isTrue();
+        assertThat(get(http, topic + "/keys").has("partial")).isFalse();
+        assertThat(get(http, topic + "/keys").findValuesAsText("key"))
+                .containsExactly(hugeKey, "SECRET-KEY", longKey, "bob");
         assertThat(get(http, topic + "/keys?prefix=SECRET-L").toString())
                 .isEqualTo("{\"keys\":[{\"key\":\"" + longKey + "\"}]}");
         JsonNode before = get(http, topic + "/headers/email/SECRET-MAIL");
