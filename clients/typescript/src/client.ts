@@ -218,7 +218,8 @@ export class Client {
       const page = await this.#session.request<PageJson>('GET', target, undefined, { waitMs: 10_000 });
       const { records, cursor, end, warnings = [] } = page;
       [after, until] = [cursor, page.until ?? until];
-      yield { records: records.map(parseRecord<V>), cursor, partial: hasGap(topic, warnings, allowPartial) };
+      const gaps = warnings.filter(warning => warning.code !== ERASED);
+      yield { records: records.map(parseRecord<V>), cursor, partial: hasGap(topic, gaps, allowPartial), erased: gaps.length < warnings.length };
       const delay = warnings.find(warning => DELAYS.includes(warning.code));
       if (delay && records.length === 0) await backoff.pauseOrThrow(new Unavailable(delay.code, delay.message));
       else if (end && !delay) return;

@@ -271,7 +271,8 @@ class AsyncClient:
             until = page.get("until", until)
             warnings = page.get("warnings", [])
             after = page["cursor"]
-            yield Page([*map(Record.parse, page["records"])], after, _has_gap(topic, warnings, allow_partial))
+            gaps = [warning for warning in warnings if warning["code"] != _ERASED]
+            yield Page([*map(Record.parse, page["records"])], after, _has_gap(topic, gaps, allow_partial), erased=gaps != warnings)
             delay = next((warning for warning in warnings if warning["code"] in _DELAYS), None)
             if delay and not page["records"]:
                 await backoff.pause_or_raise(Unavailable(delay["code"], delay["message"]))

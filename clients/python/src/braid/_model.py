@@ -71,7 +71,7 @@ class Page:
     cursor: str
     partial: bool
     erased: bool = field(default=False, kw_only=True)
-    """Whether `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated."""
+    """Whether `read` or `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated."""
 
 
 @dataclass(slots=True)

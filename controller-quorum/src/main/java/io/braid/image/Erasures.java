@@ -1,12 +1,14 @@
 package io.braid.image;
 
 import io.braid.image.receipt.ErasureLocation;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +29,8 @@ public final class Erasures {
             List<Erasure> pending,
             Set<Uuid> unreadable,
             Set<Uuid> unwritable,
-            Set<String> touched) {}
+            Set<String> touched,
+            NavigableMap<String, List<Erasure>> ofKeys) {}
 
     /** The values that requests need, so that their cost does not grow with the number of erasures. */
     private record Totals(long bytes, int unfinished, int revived, long lastVersion, Optional<Uuid> salt) {
@@ -122,6 +125,29 @@ public final class Erasures {
         return totals.lastVersion();
     }
 
+    /** Returns the highest {@link Erasure#version} among the erasures of keys under a topic's name or in a view's topics, or 0. */
+    public long lastOfKeys(TopicImage topic) {
+        return totals.lastVersion() == 0
+                ? 0
+                : ofKeys(topic).stream()
+                        .mapToLong(newestFirst -> newestFirst.get(0).version())
+                        .max()
+                        .orElse(0);
+    }
+
+    /** Returns the erasures that have raised {@link #lastOfKeys} above a version. */
+    public Stream<Erasure> ofKeysAfter(TopicImage topic, long version) {
+        return ofKeys(topic).stream()
+                .flatMap(newestFirst -> newestFirst.stream().takeWhile(erasure -> erasure.version() > version));
+    }
+
+    private Collection<List<Erasure>> ofKeys(TopicImage topic) {
+        String first = topic.asView().map(ViewImage::prefix).orElse(topic.name());
+        return lists().ofKeys()
+                .subMap(first, true, topic.isView() ? first + Character.MAX_VALUE : first, true)
+                .values();
+    }
+
     public List<Standby> standbys() {
         return standbys;
     }
@@ -162,12 +188,15 @@ public final class Erasures {
 
     /** Passes the erasures that have begun to hide records since earlier ones, even if they are already complete. */
     public void forEachStart(Erasures earlier, Consumer<Erasure> started) {
-        Predicate<Erasure> hides = erasure -> erasure.isActive() || erasure.state() == Erasure.State.COMPLETE;
         byId.trie().difference(earlier.byId.trie(), (before, after) -> {
-            if (after != null && hides.test(after.getValue()) && (before == null || !hides.test(before.getValue()))) {
+            if (after != null && hides(after.getValue()) && (before == null || !hides(before.getValue()))) {
                 started.accept(after.getValue());
             }
         });
+    }
+
+    private static boolean hides(Erasure erasure) {
+        return erasure.isActive() || erasure.state() == Erasure.State.COMPLETE;
     }
 
     private Lists lists() {
@@ -185,7 +214,12 @@ public final class Erasures {
                             .flatMap(erasure -> Stream.concat(
                                     Stream.of(erasure.scope().name()),
                                     erasure.targets().stream().map(ErasureTarget::name)))
-                            .collect(Collectors.toUnmodifiableSet()));
+                            .collect(Collectors.toUnmodifiableSet()),
+                    all.stream()
+                            .filter(erasure -> !erasure.erasesTopics() && hides(erasure))
+                            .sorted(Comparator.comparingLong(Erasure::version).reversed())
+                            .collect(Collectors.groupingBy(
+                                    erasure -> erasure.scope().name(), TreeMap::new, Collectors.toList())));
         }
         return lists;
     }

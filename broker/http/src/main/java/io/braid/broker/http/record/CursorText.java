@@ -24,7 +24,7 @@ final class CursorText {
     /** Matches the result of {@link Cursor#toText}, whose first byte is 1. */
     private static final Pattern HISTORY = Pattern.compile("A[Q-Za-f][A-Za-z0-9_-]{26,}");
 
-    /** Except for a history's cursor, each form can end with a {@linkplain TopicTag topic id and epochs}. */
+    /** Except for a history's cursor, each form can end with a {@linkplain TopicTag topic id and epochs}, and an {@linkplain ErasureNotices erasure mark}. */
     enum Form {
         HISTORY,
         SCAN,
@@ -48,7 +48,7 @@ final class CursorText {
         if (HISTORY.matcher(text).matches()) {
             return Form.HISTORY;
         }
-        return Positions.isPositions(TopicTag.strip(text)) ? Form.OFFSETS : Form.OTHER;
+        return Positions.isPositions(TopicTag.strip(ErasureNotices.withoutMark(text))) ? Form.OFFSETS : Form.OTHER;
     }
 
     /**
@@ -56,7 +56,8 @@ final class CursorText {
      *
      * @param key the only key that the request selects
      */
-    static Cursor parse(String text, Form form, Optional<byte[]> key) {
+    static Cursor parse(String sent, Form form, Optional<byte[]> key) {
+        String text = ErasureNotices.withoutMark(sent);
         String body = TopicTag.strip(text);
         Cursor cursor = switch (form) {
             case HISTORY -> parseHistory(text, key);

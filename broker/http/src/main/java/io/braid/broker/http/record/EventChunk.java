@@ -45,7 +45,7 @@ final class EventChunk {
     }
 
     Ids ids(Positions.Template offsets, String epochs) {
-        return new Ids(new Positions.Template(offsets.before(), query.tag().appendTo(offsets.after() + epochs)));
+        return new Ids(new Positions.Template(offsets.before(), query.idOf(offsets.after() + epochs)));
     }
 
     /** Adds a record whose id is the position after it. */
@@ -98,7 +98,7 @@ final class EventChunk {
     }
 
     private void addId(String cursor) {
-        String id = query.tag().appendTo(cursor);
+        String id = query.idOf(cursor);
         lastId = () -> id;
         addText("id: " + id + "\n");
     }

@@ -40,8 +40,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
     Optional<byte[]> storedKey() {
         return query.filter()
                 .exactKey()
-                .filter(key -> decoder.display().keys() == RecordDisplay.KeyFormat.TEXT
-                        && !decoder.display().payloads());
+                .filter(key -> decoder.display().showsStoredKeys());
     }
 
     /** Returns the partition that has all matching records, if the topic guarantees one and the start is valid there. */

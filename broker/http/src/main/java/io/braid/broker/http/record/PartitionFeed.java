@@ -30,7 +30,7 @@ final class PartitionFeed implements EventFeed {
     private Subscription subscription; // null until the stream has started
     private Map<Integer, Position> start; // null afterward
     private Set<ScanWarning> unsent;
-    /** The sum of the offsets and epochs that the client knows. A map would be most of an idle stream's memory. */
+    /** The sum of the offsets, epochs and erasure mark that the client knows. A map would be most of an idle stream's memory. */
     private long sentSum;
 
     /** @param format equal for the streams that encode the same records as the same events */
@@ -113,7 +113,7 @@ final class PartitionFeed implements EventFeed {
             positions.put(page.partition(), page.nextPosition());
             EventChunk chunk = new EventChunk(query);
             chunk.addEvents(
-                    page.encoded(format, same -> encode(same, positions, true).toByteArray()));
+                    page.encoded(query.erasures().appendTo(format), same -> encode(same, positions, true).toByteArray()));
             return chunk;
         };
         // The charge covers the page and then its events, which escaping can double.
@@ -190,8 +190,8 @@ final class PartitionFeed implements EventFeed {
         }
     }
 
-    private static long sum(Map<Integer, Position> positions) {
-        long sum = 0;
+    private long sum(Map<Integer, Position> positions) {
+        long sum = query.erasures().mark();
         for (Position position : positions.values()) {
             sum += position.offset() + position.epoch();
         }

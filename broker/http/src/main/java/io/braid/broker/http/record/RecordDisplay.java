@@ -79,4 +79,9 @@ record RecordDisplay(KeyFormat keys, boolean payloads) {
         ByteBuffer start = bytes.slice(bytes.position(), Math.min(bytes.remaining(), ENVELOPE_START_BYTES));
         return ENVELOPE_START.matcher(UTF_8.decode(start)).lookingAt();
     }
+
+    /** Returns whether a filter compares a key as it is stored. */
+    boolean showsStoredKeys() {
+        return keys() == KeyFormat.TEXT && !payloads();
+    }
 }

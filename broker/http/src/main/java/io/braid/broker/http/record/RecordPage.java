@@ -77,13 +77,14 @@ final class RecordPage {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
         query.startWarning().ifPresent(warnings::add);
+        warnings.addAll(query.erasures().missed());
         Map<Integer, Long> ends =
                 new TreeMap<>(warnings.contains(ScanWarning.OPEN_TRANSACTION) ? coverage.ends() : Map.of());
         ends.replaceAll(query.until()::getOrDefault);
         Fields page = Fields.of(
                         "records", ResponseBuffer.embedded(out -> RecordJson.write(out, records, query.format())))
                 .with("next", next)
-                .with("cursor", query.tag().appendTo(cursor))
+                .with("cursor", query.idOf(cursor))
                 .with("scannedBytes", coverage.scannedBytes())
                 .with("scannedRecords", coverage.scannedRecords())
                 .with("matchedRecords", matchedRecords)

@@ -6,6 +6,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.reader.Fetched;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPlacement;
@@ -16,13 +17,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
 
 /**
- * The parameters of a request to read records. Immutable, except for the count in its filter and its epochs.
+ * The parameters of a request to read records. Immutable, except for the count in its filter, its epochs and its erasures.
  *
  * @param selection the partitions to read; a scan of an entire topic also selects those that are added later
  * @param tag the topic id for the positions in the response
@@ -37,6 +40,7 @@ record RecordQuery(
         Start start,
         TopicTag tag,
         CursorEpochs epochs,
+        ErasureNotices erasures,
         RecordFilter filter,
         ValueFormat format,
         int limit,
@@ -170,7 +174,8 @@ record RecordQuery(
      * @param wholeValues whether values are truncated only on request
      */
     static RecordQuery of(Call call, Cluster cluster, TopicImage topic, Optional<String> last, boolean wholeValues) {
-        TopicTag tag = TopicTag.of(topic, cluster.image());
+        ClusterImage image = cluster.image();
+        TopicTag tag = TopicTag.of(topic, image);
         return parse(
                 call,
                 selection(call.query(), topic),
@@ -178,7 +183,8 @@ record RecordQuery(
                 topic.keyPlacement(),
                 last,
                 wholeValues,
-                epochs -> new CursorEpochs(call.client(), cluster, topic, epochs));
+                epochs -> new CursorEpochs(call.client(), cluster, topic, epochs),
+(key, mark) -> new ErasureNotices(topic, key, mark, image));
     }
 
     /** Rejects the parameters that are invalid for any topic, except for the partitions. */
@@ -191,7 +197,8 @@ record RecordQuery(
                 KeyPlacement.unrestricted(1),
                 last,
                 true,
-                epochs -> null);
+                epochs -> null,
+(key, mark) -> null);
     }
 
     private static RecordQuery parse(
@@ -201,7 +208,8 @@ record RecordQuery(
             KeyPlacement placement,
             Optional<String> last,
             boolean wholeValues,
-            Function<Map<Integer, Integer>, CursorEpochs> checker) {
+            Function<Map<Integer, Integer>, CursorEpochs> checker,
+BiFunction<Optional<byte[]>, Long, ErasureNotices> notices) {
         Query query = call.query();
         RecordFilter filter = RecordFilter.of(query);
         String given = last.orElseGet(() -> query.text("from", "earliest"));
@@ -230,11 +238,13 @@ record RecordQuery(
             case TOPIC, BEGINNING, HISTORY -> inTopic.get();
         };
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
+        Optional<byte[]> storedKey = filter.exactKey().filter(key -> RecordDisplay.of(query).showsStoredKeys());
         return new RecordQuery(
                 partitions,
                 start,
                 tag,
                 checker.apply(start.cursor().epochs()),
+notices.apply(storedKey, knownErasure(start, form, cursor, given)),
                 filter,
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
@@ -246,9 +256,30 @@ record RecordQuery(
                 Optional.empty());
     }
 
+    /** A history has its own check, offsets without a topic id are handwritten, and a mark of a link's source has no meaning here. */
+    private static long knownErasure(Start start, CursorText.Form form, Cursor cursor, String text) {
+        boolean resumes = form != CursorText.Form.HISTORY
+                && form != CursorText.Form.OTHER
+                && start.origin() != Origin.DELETED_TOPIC
+                && !cursor.topicId().equals(Uuid.ZERO_UUID)
+                && !cursor.isStart();
+        return !resumes ? ErasureNotices.NOTHING_READ : start.fromSource() ? 0 : ErasureNotices.markIn(text);
+    }
+
+    /** Turns a position into the cursor or event id for the client. */
+    String idOf(String position) {
+        return erasures.appendTo(tag.appendTo(position));
+    }
+
+    /** Returns this query as the continuation of a stream. */
+    RecordQuery continuing(RecordQuery earlier) {
+        return new RecordQuery(
+                selection, start, tag, epochs, earlier.erasures, filter, format, limit, maxBytes, maxValue, until, startWarning);
+    }
+
     RecordQuery withStartWarning(ScanWarning warning) {
         return new RecordQuery(
-                selection, start, tag, epochs, filter, format, limit, maxBytes, maxValue, until, Optional.of(warning));
+                selection, start, tag, epochs, erasures, filter, format, limit, maxBytes, maxValue, until, Optional.of(warning));
     }
 
     RecordQuery inPartition(int partition) {
@@ -260,7 +291,7 @@ record RecordQuery(
 
     private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {
         return new RecordQuery(
-                partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue, until, startWarning);
+                partitions, from, tag, checked, erasures, filter, format, limit, maxBytes, maxValue, until, startWarning);
     }
 
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */

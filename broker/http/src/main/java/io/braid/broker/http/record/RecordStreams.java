@@ -115,14 +115,7 @@ record RecordStreams(
         UnaryOperator<RecordQuery> confined = any -> home.isPresent() ? any.inPartition(home.getAsInt()) : any;
         RecordQuery query = confined.apply(given);
         boolean recreated = query.start().origin() == RecordQuery.Origin.DELETED_TOPIC;
-        ErasureNotices erasures = new ErasureNotices(
-                topic,
-                new KeyFilters(call, cluster, source, query, decoder).storedKey(),
-                cluster.image().erasures());
-        Set<ScanWarning> missed = query.start().origin() == RecordQuery.Origin.TOPIC
-                        && query.start().kind() != RecordQuery.StartKind.CURSOR
-                ? erasures.missedAt(query.start().positions())
-                : Set.of();
+        Set<ScanWarning> missed = query.erasures().missed();
         Supplier<Set<ScanWarning>> check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
@@ -135,13 +128,13 @@ record RecordStreams(
                         "PARTITIONS_CHANGED",
                         "the partitions of topic " + topic.name() + " have changed; reconnect with the last event id");
             }
-            return erasures.poll(cluster.image().erasures());
+            return query.erasures().poll(cluster.image().erasures());
         };
         Function<String, CompletableFuture<Opened>> reopen = id -> call.client()
                 .offLoop(() -> openFeed(
                         call,
                         source,
-                        confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)),
+                        confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications).continuing(query)),
                         decoder));
         CompletableFuture<Opened> opening = new StartWarnings(call, cluster, source, query)
                 .run()

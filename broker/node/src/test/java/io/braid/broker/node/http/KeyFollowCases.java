@@ -205,6 +205,44 @@ abstract class KeyFollowCases extends KeyCases {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 4, 300})
+    void readerThatReturnsAfterAFinishedErasureIsWarnedOnce(int partitions) throws Exception {
+        String name = "missed-erasure-" + partitions;
+        String topic = create(name, partitions, PLACED);
+        String records = topic + "/records";
+        append(topic, "old");
+        String cursor = ok(http.get(records)).get("cursor").asText();
+        String id;
+        try (var follower = new RecordStreamFollower(http, records)) {
+            awaitValues(follower, "old");
+            id = follower.lastId();
+        }
+        String receipt = http.post("/v1/erasures", "{'topic': '" + name + "', 'keys': ['a*'], 'deadline': '1s'}")
+                .header("Location");
+        Waits.await("the erasure is complete")
+                .until(() -> ok(http.get(receipt)).get("state").asText().equals("complete"));
+        append(topic, "new");
+
+        JsonNode page = ok(http.get(records + "?from=" + cursor));
+        assertThat(page.findValuesAsText("code")).containsExactly("RECORDS_ERASED");
+        try (var resumed = new RecordStreamFollower(http, records, id)) {
+            Waits.await("the record arrives").until(() -> values(resumed.records()), List.of("new")::equals);
+            assertThat(resumed.warnings()).containsExactly("RECORDS_ERASED");
+            id = resumed.lastId();
+        }
+        append(topic, "newer");
+        for (String warned : List.of(id, page.get("cursor").asText())) {
+            assertThat(ok(http.get(records + "?from=" + warned)).has("warnings")).isFalse();
+            try (var resumed = new RecordStreamFollower(http, records, warned)) {
+                awaitValues(resumed, "newer");
+            }
+        }
+        if (partitions <= 4) {
+            assertThat(values(topic + "/keys/a*?from=" + id)).containsExactly("newer");
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 40, 300})
     void readFromTheBeginningReportsDeletedRecords(int partitions) throws Exception {
         String records = create("beginning-" + partitions, partitions, "") + "/records";
