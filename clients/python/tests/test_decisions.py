@@ -142,11 +142,11 @@ def test_erasure_covers_snapshots_even_during_a_load(client: Client, topic: str,
     assert [receipt["topic"] for receipt in client.erase(accounts, "ann")] == [topic, snapshots.topic]
     assert client.load(snapshots.topic, "ann").records == []
 
-    def erase_before_the_state(request: bytes) -> None:
-        if b'"state"' in request:
+    def erase_before_a_write(request: bytes) -> None:
+        if b'"appends"' in request:
             client.erase(accounts, "bob")
 
-    proxy.before_request = erase_before_the_state
+    proxy.before_request = erase_before_a_write
     with Client(proxy.url) as late:
         late.get(accounts, "bob")
     assert client.load(snapshots.topic, "bob").records == []

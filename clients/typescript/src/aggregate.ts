@@ -67,7 +67,7 @@ export async function loadEntity<State, Event extends Value>(
   }
   if (snapshots && stored && (next || (snapshot && !recent))) {
     try {
-      await replaceSnapshot(client, session, snapshots.topic, key, stored, next);
+      await replaceSnapshot(session, snapshots.topic, key, stored, next);
     } catch (error) { // The state is correct without it. A conflict means that another load or an erasure came first.
       if (!(error instanceof BraidError)) throw error;
       if (!(error instanceof Conflict)) console.warn(`braid: cannot store a snapshot in ${snapshots.topic}: ${error.message}`);
@@ -86,25 +86,11 @@ async function loadSince(client: Client, topic: string, key: Key, after: string)
   }
 }
 
-/** Writes only if the snapshot's key is unchanged, so that an erasure since the last check of the events rejects the write. */
-async function replaceSnapshot(client: Client, session: Session, topic: string, key: Key, stored: History, snapshot: Snapshot | null) {
-  let ifVersion = stored.version;
-  const write = async (value: Snapshot | null) => {
-    if (ifVersion === undefined) throw new BraidError('NO_VERSION', 'its keys have no version; set key.partitioner on the topic');
-    const body = { appends: [appendJson({ topic, key, values: [value], ifVersion })] };
-    ifVersion = (await session.request<{ appends: { version?: string }[] }>('POST', '/v1/append', body, { retryForMs: 0 })).appends[0]?.version;
-  };
-  const isValid = async () => snapshot !== null && (await loadSince(client, snapshot.topic, key, snapshot.cursor)) !== undefined;
-
-  if (stored.records.length === 0) { // An erasure does not change the version of a key without records.
-    if (!(await isValid())) return;
-    await write(null);
-  }
-  if (await isValid()) {
-    await write(snapshot);
-    if (await isValid()) return; // An erasure that is in progress can miss the write.
-  }
-  await write(null);
+/** Writes only if the snapshot's key is as it was before the events were loaded, so that a concurrent `erase` rejects the write. */
+async function replaceSnapshot(session: Session, topic: string, key: Key, { version, lastErasure }: History, snapshot: Snapshot | null) {
+  if (version === undefined) throw new BraidError('NO_VERSION', 'its keys have no version; set key.partitioner on the topic');
+  const append = { ...appendJson({ topic, key, values: [snapshot], ifVersion: version }), ifLastErasure: lastErasure };
+  await session.request('POST', '/v1/append', { appends: [append] }, { retryForMs: 0 });
 }
 
 function isJson(value: unknown): boolean {

@@ -26,6 +26,7 @@ interface PageJson extends Partial<Record<'partial' | 'openTransaction' | (typeo
   cursor: string;
   end: boolean;
   version?: string;
+  lastErasure?: number;
   until?: string;
   warnings?: Warning[];
 }
@@ -87,7 +88,7 @@ export class Client {
       records.push(...page.records.map(parseRecord<V>));
       cursor = page.cursor;
       if (page.openTransaction) await backoff.pauseOrThrow(new Unavailable('OPEN_TRANSACTION', `a transaction with ${subject} is still open`));
-      else if (page.end) return { records, cursor, partial, version: page.version };
+      else if (page.end) return { records, cursor, partial, version: page.version, lastErasure: page.lastErasure ?? 0 };
     }
   }
 

@@ -37,6 +37,8 @@ export interface Page<V = unknown> {
 /** All records up to now. A read by header has no `version`, nor has a topic with several partitions and no `key.partitioner`. */
 export interface History<V = unknown> extends Page<V> {
   version: string | undefined;
+  /** Identifies the latest erasure of keys in the topic. */
+  lastErasure: number;
 }
 
 export interface ListedKey<V = unknown> {

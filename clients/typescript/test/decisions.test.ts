@@ -80,7 +80,7 @@ test('an invalid id or header value is named', async () => {
 });
 
 test('a load that overlaps an erasure stores no snapshot', async () => {
-  for (const moment of ['?from=', '"state"']) {
+  for (const moment of [`/keys/ann `, '"appends"']) {
     using proxy = await startProxy();
     const snapshots = { topic: await newTopic(), every: 1 };
     const accounts = { ...(await funded(5)), snapshots };

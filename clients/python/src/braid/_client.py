@@ -96,7 +96,7 @@ class AsyncClient:
             if page.get("openTransaction"):
                 await backoff.pause_or_raise(Unavailable("OPEN_TRANSACTION", f"a transaction with {key!r} in {topic} is still open"))
             elif page["end"]:
-                return History(records, page["cursor"], partial, page.get("version"))
+                return History(records, page["cursor"], partial, page.get("version"), page.get("lastErasure", 0))
 
     async def keys(self, topic: str, *, prefix: Key = "", latest: bool = False, allow_partial: bool = False) -> AsyncGenerator[ListedKey]:
         """Yields the keys that start with the prefix, in order, except those that end with a tombstone. With `latest`, each has its newest record.
@@ -177,28 +177,11 @@ class AsyncClient:
             return None
 
     async def _replace_snapshot(self, topic: str, key: Key, stored: History, snapshot: Json | None) -> None:
-        """Writes only if the snapshot's key is unchanged, so that an erasure since the last check of the events rejects the write."""
-        version = stored.version
-
-        async def write(value: Json | None) -> None:
-            nonlocal version
-            if version is None:
-                raise BraidError("NO_VERSION", "its keys have no version; set key.partitioner on the topic")
-            body = {"appends": [Append(topic, key, [value], if_version=version).to_json()]}
-            version = (await self._session.request("POST", "/v1/append", body, retry_for=0))["appends"][0].get("version")
-
-        async def is_valid() -> bool:
-            return snapshot is not None and await self._load_since(snapshot["topic"], key, snapshot["cursor"]) is not None
-
-        if not stored.records:  # An erasure does not change the version of a key without records.
-            if not await is_valid():
-                return
-            await write(None)
-        if await is_valid():
-            await write(snapshot)
-            if await is_valid():  # An erasure that is in progress can miss the write.
-                return
-        await write(None)
+        """Writes only if the snapshot's key is as it was before the events were loaded, so that a concurrent `erase` rejects the write."""
+        if stored.version is None:
+            raise BraidError("NO_VERSION", "its keys have no version; set key.partitioner on the topic")
+        append = Append(topic, key, [snapshot], if_version=stored.version).to_json() | {"ifLastErasure": stored.last_erasure}
+        await self._session.request("POST", "/v1/append", {"appends": [append]}, retry_for=0)
 
     async def decide(self, command: Callable[[AsyncDecision], Awaitable[object]], *, id: str | None = None, topics: Sequence[str] = ()) -> Commit:
         """Runs a command, and stores its events atomically if no key that it has loaded has changed. Otherwise runs it again.

@@ -79,6 +79,8 @@ class History(Page):
     """All records up to now. A read by header has no `version`, nor has a topic with several partitions and no `key.partitioner`."""
 
     version: str | None
+    last_erasure: int = 0
+    """Identifies the latest erasure of keys in the topic."""
 
 
 @dataclass(slots=True)

@@ -1,6 +1,7 @@
 package io.braid.protocol.keys;
 
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -17,12 +18,15 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
     /** The timestamp that marks {@link #onlyOutsideHome}. Release 0.5.0 parses such a version as {@link #absent}. */
     private static final long OUTSIDE_HOME = -2;
 
+    /** The timestamp that marks {@link #unerasedSince} the version 0. Later versions count downward from it. */
+    private static final long UNERASED = -3;
+
     private static final String NO_RECORD_TEXT = "none";
     private static final int RADIX = 36;
 
     public KeyVersion {
         Objects.requireNonNull(topicId);
-        timestampMs = offset == NO_RECORD && timestampMs != OUTSIDE_HOME ? -1 : timestampMs;
+        timestampMs = offset == NO_RECORD && timestampMs > OUTSIDE_HOME ? -1 : timestampMs;
         if (fingerprint <= 0 || offset < NO_RECORD) {
             throw new IllegalArgumentException("invalid key version: fingerprint=" + fingerprint + " offset=" + offset);
         }
@@ -71,6 +75,23 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
     /** Returns whether this is a result of {@link #withAnyRecord}. */
     public boolean isAnyRecord() {
         return offset == ANY_RECORD;
+    }
+
+    /**
+     * Returns a condition that also fails after an erasure of keys in the topic. Only an absent key needs that, because an erasure
+     * returns a key to that version. Leaders evaluate it from {@code metadata.version} 17.
+     *
+     * @param lastErasure the metadata version of the last erasure that the client knows
+     */
+    public KeyVersion unerasedSince(long lastErasure) {
+        return offset == NO_RECORD && !isOnlyOutsideHome() ? withRecord(NO_RECORD, UNERASED - lastErasure) : this;
+    }
+
+    /** Returns the argument of {@link #unerasedSince} if this is its result. */
+    public OptionalLong lastErasure() {
+        return offset == NO_RECORD && timestampMs <= UNERASED
+                ? OptionalLong.of(UNERASED - timestampMs)
+                : OptionalLong.empty();
     }
 
     /** Returns the version of a key that has records, but none in its home. */

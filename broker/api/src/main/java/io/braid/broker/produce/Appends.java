@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -278,6 +279,8 @@ public final class Appends {
                         .sentBy(call.caller().principal())
                         .fencedBy(MetadataFence.of(validated, p.shardId(), image));
                 TopicImage topic = validated.topic(p.topicId()).orElseThrow();
+                LongSupplier lastErasure = () -> image.get().erasures().lastOfKeys(topic);
+                p.append().conditions().keys().forEach(check -> check.observeErasures(lastErasure));
                 Function<byte[], KeyedAppend.Lookup> lookup = key -> keys.of(topic, p.partition(), key);
                 shards.append(Map.of(
                         p.shardId(),

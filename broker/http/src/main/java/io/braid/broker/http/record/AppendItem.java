@@ -7,6 +7,7 @@ import io.braid.protocol.keys.KeyVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
@@ -16,7 +17,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record AppendItem(
-        String topic, byte[] key, Optional<KeyVersion> ifVersion, Optional<Boolean> ifExists, List<NewRecord> records) {
+        String topic, byte[] key, Optional<KeyVersion> ifVersion, Optional<Boolean> ifExists, OptionalLong ifLastErasure, List<NewRecord> records) {
     /** Accepts a version with or without the quotes of an ETag. */
     static KeyVersion version(String text, String fieldPath) {
         boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
@@ -34,6 +35,9 @@ record AppendItem(
         }
         if (ifVersion.isPresent() && ifExists.isPresent()) {
             throw HttpError.invalid(where + " has both ifVersion and ifExists; keep one");
+        }
+        if (ifLastErasure.isPresent() && (ifVersion.isEmpty() || records.isEmpty())) {
+            throw HttpError.invalid(where + " has ifLastErasure without ifVersion or records; add those, or remove it");
         }
         if (records.isEmpty() && ifVersion.isEmpty() && ifExists.isEmpty()) {
             throw HttpError.invalid(where + " has neither records nor a condition; add one, or remove the element");
@@ -59,6 +63,9 @@ record AppendItem(
     KeyWrite toWrite(TopicImage image, boolean indexed) {
         List<SimpleRecord> keyed =
                 records.stream().map(record -> record.withKey(key).record()).toList();
-        return new KeyWrite(image, indexed, key, OptionalInt.empty(), ifVersion, ifExists, keyed);
+        Optional<KeyVersion> version = ifLastErasure.isEmpty()
+                ? ifVersion
+                : ifVersion.map(given -> given.unerasedSince(ifLastErasure.getAsLong()));
+        return new KeyWrite(image, indexed, key, OptionalInt.empty(), version, ifExists, keyed);
     }
 }

@@ -45,11 +45,15 @@ final class KeyReading {
     private final ValueFormat format;
     private final ConcurrencyLimiter readings;
 
+    /** Precedes the read, so that it includes no erasure that the read has missed. */
+    private final long lastErasure;
+
     private long heldBytes;
     private long maxBytes = HttpLimits.MAX_PAGE_BYTES;
 
     /** @param readings limits the reads that are not small */
-    KeyReading(Call call, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
+    KeyReading(Call call, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings, long lastErasure) {
+        this.lastErasure = lastErasure;
         this.call = call;
         this.topic = topic;
         this.source = new KeySource(call);
@@ -214,6 +218,9 @@ final class KeyReading {
                     RecordJson.write(out.put("{\"records\":"), records, format);
                     out.put(",\"cursor\":\"").put(next.toText(key));
                     out.put(all && !page.more() ? "\",\"end\":true" : "\",\"end\":false");
+                    if (lastErasure > 0) {
+                        out.put(",\"lastErasure\":").putNumber(lastErasure);
+                    }
                     endWithState(out, etag, page, page.partial());
                 },
                 call.memory()::growTo);

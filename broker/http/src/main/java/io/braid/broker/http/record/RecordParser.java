@@ -235,6 +235,7 @@ public final class RecordParser {
         byte[] key = null;
         Optional<KeyVersion> ifVersion = Optional.empty();
         Optional<Boolean> ifExists = Optional.empty();
+        OptionalLong lastErasure = OptionalLong.empty();
         List<NewRecord> records = List.of();
         Set<String> seen = new HashSet<>();
         String path = where + ".";
@@ -248,12 +249,20 @@ public final class RecordParser {
                 // A load can lack a version, and its null must not turn into an unconditional append.
                 case "ifVersion" -> ifVersion = Optional.of(AppendItem.version(string(path + name), path + name));
                 case "ifExists" -> ifExists = Optional.of(flag(path + name));
+                case "ifLastErasure" -> lastErasure = OptionalLong.of(erasure(path + name));
                 default ->
                     throw HttpError.invalid("unknown field " + path + name
-                            + "; an append has ifExists, ifVersion, key, records and topic");
+                            + "; an append has ifExists, ifLastErasure, ifVersion, key, records and topic");
             }
         }
-        return new AppendItem(topic, key, ifVersion, ifExists, records).checked(where);
+        return new AppendItem(topic, key, ifVersion, ifExists, lastErasure, records).checked(where);
+    }
+
+    private long erasure(String fieldPath) throws IOException {
+        if (!parser.hasToken(JsonToken.VALUE_NUMBER_INT) || !parser.getText().matches("[0-9]{1,18}")) {
+            throw HttpError.invalid(fieldPath + " must be the lastErasure of a history, or 0 if that has none");
+        }
+        return parser.getLongValue();
     }
 
     private String string(String fieldPath) throws IOException {

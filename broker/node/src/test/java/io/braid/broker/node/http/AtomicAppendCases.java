@@ -294,6 +294,28 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(history(t, "c")).containsExactly("1", "3");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void appendToAnAbsentKeyCanExcludeAnErasure(int partitions) throws Exception {
+        String t = topic("reborn", partitions);
+        String before = current(t, "a") + ", 'ifLastErasure': 0";
+        assertThat(load(t, "a").has("lastErasure")).isFalse();
+        ok(append(item(t, "a", before, 1)));
+        String receipt = http.post("/v1/erasures", "{'topic': '" + t + "', 'keys': ['a'], 'deadline': '1s'}")
+                .header("Location");
+
+        assertThat(append(item(t, "a", before, 2)).status()).isEqualTo(412);
+        Waits.await("the erasure is complete")
+                .until(() -> ok(http.get(receipt)).get("state").asText().equals("complete"));
+        assertThat(append(item(t, "a", before, 3), item(t, "c", "", 3)).status()).isEqualTo(412);
+
+        ok(append(item(t, "a", current(t, "a") + ", 'ifLastErasure': " + load(t, "a").get("lastErasure"), 4)));
+        assertThat(history(t, "a")).containsExactly("4");
+        for (String invalid : List.of("'ifLastErasure': 0", current(t, "a") + ", 'ifLastErasure': -1")) {
+            assertThat(append(item(t, "a", invalid, 5)).text()).contains("ifLastErasure");
+        }
+    }
+
     @Test
     void waitsForTheTransactionThatHoldsAKey() throws Exception {
         String t = topic("locked", 1);

@@ -5,6 +5,7 @@ import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.text.KeyText;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -47,6 +48,7 @@ public final class KeyCheck implements Precondition {
     /** Null until the shard starts the first lookup, and after the append has its result. */
     private KeyWatches.Watch watch;
 
+    private LongSupplier lastErasure = () -> 0;
     private Found found;
     private boolean outdated;
 
@@ -68,6 +70,11 @@ public final class KeyCheck implements Precondition {
 
     public byte[] key() {
         return key;
+    }
+
+    /** Sets the source of the topic's latest erasure of keys, which must not lag behind the lookups. */
+    public void observeErasures(LongSupplier latest) {
+        lastErasure = latest;
     }
 
     void watchWith(KeyWatches.Watch next) {
@@ -147,6 +154,10 @@ public final class KeyCheck implements Precondition {
     private boolean isMet() {
         if (mode == Mode.ANY_VERSION) {
             return true;
+        }
+        if (expected.lastErasure().isPresent()) {
+            return found.offset() == KeyVersion.NO_RECORD
+                    && lastErasure.getAsLong() <= expected.lastErasure().getAsLong();
         }
         return expected.isAnyRecord()
                 ? found.offset() != KeyVersion.NO_RECORD
