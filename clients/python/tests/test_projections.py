@@ -63,6 +63,13 @@ def test_follow_reports_an_erasure_without_a_tombstone(client: Client, topic: st
         assert next(page for page in of_topic if page.erased or page.records).erased
 
 
+def test_read_reports_an_erasure_since_its_cursor(client: Client, topic: str) -> None:
+    client.append(topic, "a", "old")
+    cursor = next(client.read(topic)).cursor
+    client.erase(topic, "a")
+    assert next(client.read(topic, after=cursor)).erased
+
+
 def test_recreated_topic_is_reported(client: Client, topic: str) -> None:
     client.append(topic, "a", "old")
     cursor = next(client.read(topic)).cursor

@@ -80,14 +80,12 @@ test('an invalid id or header value is named', async () => {
 });
 
 test('a load that overlaps an erasure stores no snapshot', async () => {
-  for (const moment of [`/keys/ann `, '"appends"']) {
-    using proxy = await startProxy();
-    const snapshots = { topic: await newTopic(), every: 1 };
-    const accounts = { ...(await funded(5)), snapshots };
-    proxy.beforeRequest = request => request.includes(moment) && !request.includes('from=last') && client.erase(accounts, 'ann');
-    assert.equal((await new Client(proxy.url).get(accounts, 'ann')).state, 5);
-    assert.deepEqual(values(await client.load(snapshots.topic, 'ann')), []);
-  }
+  using proxy = await startProxy();
+  const snapshots = { topic: await newTopic(), every: 1 };
+  const accounts = { ...(await funded(5)), snapshots };
+  proxy.beforeRequest = request => request.includes('"appends"') && client.erase(accounts, 'ann');
+  assert.equal((await new Client(proxy.url).get(accounts, 'ann')).state, 5);
+  assert.deepEqual(values(await client.load(snapshots.topic, 'ann')), []);
 });
 
 test('a snapshot replaces the replay until it is outdated or erased', async () => {

@@ -14,6 +14,7 @@ import io.braid.broker.node.Waits;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.OffsetReset;
 import io.braid.client.producer.AtomicAppendResult;
 import io.braid.client.producer.CompressionCodec;
 import io.braid.client.producer.KeyAppendResult;
@@ -29,6 +30,7 @@ import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +49,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -197,6 +200,34 @@ class KeyAppendTest {
         String bob = first.keys().get(1).version().orElseThrow();
         assertThat(producer.sendIfVersionIs(bob, record("bank", "bob")).get().version())
                 .isNotEqualTo(bob);
+    }
+
+    @Test
+    void uncommittedScanSeesNoRejectedAppend() throws Exception {
+        cluster.createTopic("scanned", 4, PLACED);
+        cluster.awaitLatestMetadata();
+        List<KeyChange<String, String>> rejected = List.of(
+                KeyChange.of(record("scanned", "a")),
+                KeyChange.of(record("scanned", "c")).ifExists(true));
+        conflict(producer.sendAtomically(rejected));
+        producer.sendAtomically(List.of(KeyChange.of(record("scanned", "a")), KeyChange.of(record("scanned", "d"))))
+                .get();
+
+        List<String> read = new ArrayList<>();
+        try (var consumer = Consumer.builder(cluster.bootstrap(), Deserializer.string(), Deserializer.string())
+                .isolation(IsolationLevel.READ_UNCOMMITTED)
+                .offsetReset(OffsetReset.earliest())
+                .scanThreshold(1)
+                .build()) {
+            consumer.assign(IntStream.range(0, 4)
+                    .mapToObj(partition -> new TopicPartition("scanned", partition))
+                    .toList());
+            Waits.await("the stored records arrive").pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(20)).forEach(one -> read.add(one.key() + one.offset()));
+                return read.containsAll(List.of("a2", "d0"));
+            });
+        }
+        assertThat(read).containsExactlyInAnyOrder("a2", "d0");
     }
 
     @Test

@@ -15,7 +15,7 @@ class HttpKeysTest {
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        shared = TestNode.start(data, "stream.listener", "127.0.0.1:0");
+        shared = TestNode.start(data, "stream.listener", "127.0.0.1:0", "log.rewrite.interval.ms", "50");
     }
 
     @AfterAll
