@@ -372,7 +372,7 @@ class LeadingReplicaTest {
         List<Integer> waitingAfterRound = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
             List<PartitionAppend> batches = waiting.stream()
-                    .map(partition -> TestBatches.sequenced(partition, 3, 1, 1))
+                    .<PartitionAppend>map(partition -> TestBatches.sequenced(partition, 3, 1, 1))
                     .toList();
             leader.append(batches, f.nowMs);
             waiting = batches.stream()
