@@ -58,7 +58,7 @@ def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, top
     accounts = accounts_in(topic)
     client.append(topic, "ann", {"amount": 100})
     elsewhere = accounts_in(new_topic(client))
-    first = client.decide(transfer(accounts, "ann", "bob", 10), id="rent")
+    first = client.decide(transfer(accounts, "ann", "bob", 10), id=topic)
     behind_snapshot = accounts_in(topic, Snapshots(new_topic(client), every=1))
     client.get(behind_snapshot, "ann")
     repeats = [
@@ -70,7 +70,7 @@ def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, top
         lambda decision: decision.append(elsewhere, "ann", {"amount": decision.load(accounts, "ann")}),
     ]
     for command in repeats:
-        commit = client.decide(command, id="rent")
+        commit = client.decide(command, id=topic)
         assert (commit.duplicate, commit.appends[0].offset) == (True, first.appends[-1].offset)
     with pytest.raises(Declined):
         client.decide(transfer(accounts, "ann", "bob", 95), id="holiday")
@@ -89,10 +89,10 @@ def test_repeat_with_other_keys_has_all_positions_of_the_first_call(client: Clie
     def positions(commit: Commit) -> set[tuple[str, int, int]]:
         return {(one.topic, one.partition, one.offset) for one in commit.appends}
 
-    first = client.decide(order, id="order")
+    first = client.decide(order, id=orders.topic)
     assert len(positions(first)) == 3  # With four partitions, the keys a, c and d have different ones.
     for command in order, lambda decision: decision.append(orders, "c", {"amount": 1}):
-        repeat = client.decide(command, id="order", topics=[outbox.topic])
+        repeat = client.decide(command, id=orders.topic, topics=[outbox.topic])
         assert (repeat.duplicate, positions(repeat)) == (True, positions(first))
     assert client.load(orders.topic, "c").records == []
 

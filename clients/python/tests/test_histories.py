@@ -50,10 +50,10 @@ def test_failed_condition_writes_to_no_key(client: Client, topic: str) -> None:
 
 
 def test_id_stores_an_append_once(client: Client, topic: str) -> None:
-    first, second = (client.append(topic, "a", "x", id="order:17") for _ in range(2))
+    first, second = (client.append(topic, "a", "x", id=f"{topic}:17") for _ in range(2))
     assert (first.duplicate, second.duplicate, second.appends) == (False, True, first.appends)
     with pytest.raises(BraidError, match="IDEMPOTENCY_KEY_REUSED"):
-        client.append(topic, "a", "y", id="order:17")
+        client.append(topic, "a", "y", id=f"{topic}:17")
     assert values(client.load(topic, "a")) == ["x"]
 
 

@@ -42,7 +42,7 @@ test('a command sees its own events, and needs versions', async () => {
 
 test('a repeated command is a duplicate, whatever it decides', async () => {
   const accounts = await funded(100);
-  const first = await client.decide(transfer(accounts, 'ann', 'bob', 10), { id: 'rent' });
+  const first = await client.decide(transfer(accounts, 'ann', 'bob', 10), { id: accounts.topic });
   const elsewhere = accountsIn(await newTopic());
   const behindSnapshot = { ...accounts, snapshots: { topic: await newTopic(), every: 1 } };
   await client.get(behindSnapshot, 'ann');
@@ -52,7 +52,7 @@ test('a repeated command is a duplicate, whatever it decides', async () => {
     async (decision: Decision) => decision.append(elsewhere, 'ann', { amount: -(await decision.load(accounts, 'ann')) }),
     (decision: Decision) => decision.load(accounts, 'ann'),
   ]) {
-    const { duplicate, appends } = await client.decide(command, { id: 'rent' });
+    const { duplicate, appends } = await client.decide(command, { id: accounts.topic });
     assert.deepEqual([duplicate, appends[0]?.offset], [true, first.appends.at(-1)?.offset]);
   }
   await assert.rejects(client.decide(transfer(accounts, 'ann', 'bob', 95), { id: 'holiday' }), /declined/);
@@ -65,10 +65,10 @@ test('a repeat with other keys has all positions of the first call', async () =>
     if (await decision.load(orders, 'a')) throw new Error('declined');
     for (const [aggregate, key] of [[orders, 'a'], [orders, 'd'], [outbox, 'a']] as const) decision.append(aggregate, key, { amount: 1 });
   };
-  const first = await client.decide(order, { id: 'order' });
+  const first = await client.decide(order, { id: orders.topic });
   assert.equal(positions(first).size, 3); // With four partitions, the keys a, c and d have different ones.
   for (const command of [order, (decision: Decision) => decision.append(orders, 'c', { amount: 1 })]) {
-    const repeat = await client.decide(command, { id: 'order', topics: [outbox.topic] });
+    const repeat = await client.decide(command, { id: orders.topic, topics: [outbox.topic] });
     assert.deepEqual([repeat.duplicate, positions(repeat)], [true, positions(first)]);
   }
   assert.deepEqual(values(await client.load(orders.topic, 'c')), []);

@@ -31,9 +31,9 @@ test('input that would change its meaning is rejected', async () => {
 test('a failed condition writes to no key, and an id stores an append once', async () => {
   const topic = await newTopic();
   const append = { topic, key: 'a', values: ['first'], ifExists: false };
-  const first = await client.append(append, { id: 'order:17' });
-  assert.deepEqual(await client.append(append, { id: 'order:17' }), { ...first, duplicate: true });
-  await assert.rejects(client.append({ ...append, values: ['other'] }, { id: 'order:17' }), { code: 'IDEMPOTENCY_KEY_REUSED' });
+  const first = await client.append(append, { id: `${append.topic}:17` });
+  assert.deepEqual(await client.append(append, { id: `${append.topic}:17` }), { ...first, duplicate: true });
+  await assert.rejects(client.append({ ...append, values: ['other'] }, { id: `${append.topic}:17` }), { code: 'IDEMPOTENCY_KEY_REUSED' });
   const guarded = [{ topic, key: 'a', ifVersion: first.appends[0]?.version }, { topic, key: 'b', values: ['guarded'] }];
   assert.deepEqual((await client.append(guarded)).appends.map(one => one.key), ['b']);
   await client.append({ topic, key: 'a', values: ['second'] });

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.TransactionKeys;
@@ -28,16 +29,17 @@ import org.apache.kafka.common.protocol.Errors;
 record StreamWriting(SharedWriter writer, StreamStore store) {
     private static final int CLAIM_PARTITIONS = 16;
 
-    /** The producer table keeps each claim for as long as any other id, regardless of the retention. */
-    private static final Map<String, String> CLAIM_CONFIGS =
-            Map.of("cleanup.policy", "delete", "retention.ms", "86400000");
+    /** The time by which the record of a claim outlasts its producer, which expires only periodically. */
+    private static final long CLAIM_MARGIN_MS = 3_600_000;
 
     static StreamWriting of(BrokerContext node, Gateway gateway, InternalRequests requests, DataService data) {
+        long expirationMs = node.values().get(NodeKeys.PRODUCER_ID_EXPIRATION_MS);
+        long retentionMs = Math.min(expirationMs, Long.MAX_VALUE - CLAIM_MARGIN_MS) + CLAIM_MARGIN_MS;
         InternalTopicCreator claims = new InternalTopicCreator(
                 CommandId.CLAIMS_TOPIC,
                 CLAIM_PARTITIONS,
                 node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
-                CLAIM_CONFIGS,
+                Map.of("cleanup.policy", "delete", "retention.ms", Long.toString(retentionMs)),
                 node.internalPools(),
                 node.metadata());
         SharedWriter writer = new SharedWriter(
@@ -45,7 +47,8 @@ record StreamWriting(SharedWriter writer, StreamStore store) {
                 data,
                 node.metadata()::image,
                 new ProducerIds(node.id(), node.metadata())::next,
-                claims::ensure);
+                claims::ensure,
+node.pools().topicReaders());
         StreamStore store = new StreamStore(
                 writer, node.metadata(), node.authorizer(), node.pools().topicReaders(), new Services(node, gateway));
         return new StreamWriting(writer, store);

@@ -1,7 +1,6 @@
 package io.braid.protocol.records;
 
 import java.util.HexFormat;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -26,7 +25,7 @@ public record CommandId(long producerId, int digest) {
     /** The field of a partition's Produce response that has the stored digest after {@link #REUSED}. */
     public static final int DIGEST_TAG = 10_018;
 
-    /** The internal topic that records, for each id and topic, the partition that decides whether the id is new. */
+    /** The internal topic that records, for each id, the partitions that decide whether the id is new. */
     public static final String CLAIMS_TOPIC = "__append_ids";
 
     /** The digest of no content. The leader stores such a batch without its records, so the id can never have any there. */
@@ -51,14 +50,9 @@ public record CommandId(long producerId, int digest) {
         return of(mix(producerId), digest);
     }
 
-    /** Returns the id of the batch in {@link #CLAIMS_TOPIC} that proposes a partition for this id and a topic. */
-    public CommandId claim(Uuid topicId, int partition) {
-        long inTopic = mix(mix(producerId ^ topicId.getMostSignificantBits()) ^ topicId.getLeastSignificantBits());
-        return of(inTopic, partition + 1);
-    }
-
-    public static int claimedPartition(int digest) {
-        return digest - 1;
+    /** Returns this id with the digest of a batch, which is never {@link #VOID}. */
+    public CommandId with(int hash) {
+        return new CommandId(producerId, Math.max(VOID + 1, hash & Integer.MAX_VALUE));
     }
 
     /** The finalizer of MurmurHash3. Stored ids depend on it. */

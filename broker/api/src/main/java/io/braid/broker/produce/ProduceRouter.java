@@ -53,7 +53,7 @@ record ProduceRouter(
         boolean named = topic.isPresent() || !byId;
         boolean claims =
                 CommandId.CLAIMS_TOPIC.equals(name) && caller.principal().equals(Principal.APPENDING_NODE);
-        if (error == Errors.NONE && named && !claims && !authorizer.allowsOnTopic(caller, needed, name)) {
+        if (error == Errors.NONE && named && !authorizer.allowsOnTopic(caller, needed, name)) {
             error = Errors.TOPIC_AUTHORIZATION_FAILED;
         } else if (error == Errors.NONE && topic.isEmpty()) {
             error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;

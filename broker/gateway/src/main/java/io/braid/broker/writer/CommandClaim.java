@@ -1,48 +1,46 @@
 package io.braid.broker.writer;
 
 import io.braid.broker.data.Sender;
-import io.braid.broker.data.WriteResult;
+import io.braid.broker.writer.ClaimLog.Arbiter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.records.CommandId;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Ensures that a topic stores at most one command with an id. The first request claims one of its partitions as the id's <em>arbiter</em>,
- * and a command may be stored only if it writes to the arbiter. A request for other partitions must first make the id void there,
- * which fails if the arbiter has the command. It then continues with the id's {@linkplain CommandId#next successor}.
+ * Ensures that the cluster stores at most one command with an id. The first request claims one of its partitions in each topic as
+ * the id's <em>arbiters</em>, and a command may be stored only if it has the same ones. A request for other partitions must first make the
+ * id void in an arbiter, which fails if that has the command. It then continues with the id's {@linkplain CommandId#next successor}.
  *
  * <p>Claims and void ids never change, so neither needs a lock or a timeout. Owned by the sender's loop.
  */
 final class CommandClaim {
     private final SharedWriter writer;
     private final Sender from;
-    private final List<PartitionGroup> groups;
-
-    /** The first group of each written topic. */
-    private final List<PartitionGroup> proposals;
+    private final List<Arbiter> proposal = new ArrayList<>(1);
 
     private CommandId id;
 
-    /** Whether this request was the first to claim the id in some topic. */
+    /** Whether this request was the first to claim the id. */
     private boolean isFirst;
 
+    /** @param groups sorted by topic */
     CommandClaim(SharedWriter writer, Sender from, List<PartitionGroup> groups, CommandId id) {
         this.writer = writer;
         this.from = from;
-        this.groups = groups;
         this.id = id;
-        Map<Uuid, PartitionGroup> byTopic = new LinkedHashMap<>();
-        groups.forEach(group -> byTopic.putIfAbsent(group.topic().id(), group));
-        this.proposals = List.copyOf(byTopic.values());
+        for (int i = 0; i < groups.size(); i++) {
+            TopicImage topic = groups.get(i).topic();
+            if (i == 0 || !topic.id().equals(groups.get(i - 1).topic().id())) {
+                proposal.add(new Arbiter(topic, groups.get(i).partition()));
+            }
+        }
     }
 
-    /** Returns the id for the next write. All its predecessors are void in the written topics. */
+    /** Returns the id for the next write. All its predecessors are void. */
     CommandId id() {
         return id;
     }
@@ -51,78 +49,47 @@ final class CommandClaim {
         return isFirst;
     }
 
-    /** Completes normally if the groups include each topic's arbiter, and otherwise fails with {@link CommandId#REUSED}. */
+    /** Completes normally if the id has this request's arbiters, and otherwise fails with {@link CommandId#REUSED}. */
     CompletableFuture<?> acquire() {
-        return proposals.size() == 1 ? acquire(proposals.get(0)) : SharedWriter.forAll(proposals, this::acquire);
+        for (Arbiter one : proposal) {
+            if (one.topic().isMirrored()) { // the id could never become void there
+                throw Errors.POLICY_VIOLATION.exception(one.topic()
+                        .mirror()
+                        .orElseThrow()
+                        .readOnlyMessage(one.topic().name()));
+            }
+        }
+        return writer.claims().store(from, id, proposal).thenAccept(isNew -> isFirst |= isNew);
     }
 
-    private CompletableFuture<Void> acquire(PartitionGroup proposal) {
-        TopicImage topic = proposal.topic();
-        return arbiter(proposal).thenCompose(arbiter -> {
-            if (!writesTo(topic, arbiter)) {
+    /** Makes the id void, and moves to its successor. Fails with {@link CommandId#REUSED} if the arbiter has a command. */
+    CompletableFuture<Void> advance() {
+        return writer.claims().find(from, id).thenCompose(found -> {
+            if (found.isEmpty()) { // it has just expired
+                return CompletableFuture.completedFuture(null);
+            }
+            if (found.get().lost()) {
                 throw CommandId.REUSED.exception();
             }
-            return writesTo(topic, 0) || !CommandSearch.hasGrown(topic)
-                    ? CompletableFuture.completedFuture(null)
-                    : writer.query(from, topic, 0, id.asVoid()).thenAccept(result -> {
-                        if (result.error() != CommandId.UNKNOWN) {
-                            throw result.error() == Errors.NONE
-                                    ? CommandId.REUSED.exception()
-                                    : PartitionGroup.failure(topic, 0, result);
-                        }
+            return found.get()
+                    .first()
+                    .map(this::makeVoid)
+                    .orElseGet(() -> CompletableFuture.completedFuture(null))
+                    .thenRun(() -> {
+                        id = id.next();
+                        isFirst = false;
                     });
         });
     }
 
-    private boolean writesTo(TopicImage topic, int partition) {
-        return groups.stream()
-                .anyMatch(group ->
-                        group.partition() == partition && group.topic().id().equals(topic.id()));
-    }
-
-    /** Makes the id void, and moves to its successor. Fails with {@link CommandId#REUSED} if an arbiter has a command. */
-    CompletableFuture<Void> advance() {
-        return SharedWriter.forAll(
-                        proposals, proposal -> arbiter(proposal).thenCompose(arbiter -> makeVoid(proposal, arbiter)))
-                .thenRun(() -> {
-                    id = id.next();
-                    isFirst = false;
-                });
-    }
-
-    private CompletableFuture<Void> makeVoid(PartitionGroup proposal, int arbiter) {
-        Append placeholder = Append.placeholder(proposal.topic(), arbiter, 0);
+    /** A closed stream rejects the batch, but will also never store the command. */
+    private CompletableFuture<Void> makeVoid(Arbiter arbiter) {
+        Append placeholder = Append.placeholder(arbiter.topic(), arbiter.partition(), 0);
         return writer.append(from, placeholder, id.asVoid(), OptionalInt.empty())
                 .thenAccept(result -> {
-                    if (result.error() != Errors.NONE || result.stream().isPresent()) {
-                        throw PartitionGroup.failure(proposal.topic(), arbiter, result);
+                    if (result.error() != Errors.NONE && result.stream().isEmpty()) {
+                        throw PartitionGroup.failure(arbiter.topic(), arbiter.partition(), result);
                     }
                 });
-    }
-
-    /** A topic's only partition is the arbiter of every id, so it needs no claim. */
-    private CompletableFuture<Integer> arbiter(PartitionGroup proposal) {
-        TopicImage topic = proposal.topic();
-        return topic.partitionCount() == 1
-                ? CompletableFuture.completedFuture(0)
-                : writer.claim(from, id.claim(topic.id(), proposal.partition()), true)
-                        .thenApply(result -> {
-                            if (result.error() != Errors.NONE) {
-                                return arbiterIn(result, topic);
-                            }
-                            isFirst |= result.originalTimestampMs().isEmpty();
-                            return proposal.partition();
-                        });
-    }
-
-    /** Returns the partition of an existing claim. */
-    static int arbiterIn(WriteResult result, TopicImage topic) {
-        int partition = CommandId.claimedPartition(result.storedDigest());
-        if (result.error() != CommandId.REUSED || partition >= topic.partitionCount()) {
-            Object cause = result.error() == CommandId.REUSED ? "partition " + partition + " is new" : result.error();
-            throw Errors.COORDINATOR_NOT_AVAILABLE.exception(
-                    "cannot look up the id in " + CommandId.CLAIMS_TOPIC + " (" + cause + "); retry");
-        }
-        return partition;
     }
 }

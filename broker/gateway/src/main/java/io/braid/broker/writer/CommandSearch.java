@@ -24,7 +24,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds the batches of an earlier command without writing. The {@linkplain CommandClaim arbiter} of each topic knows whether there
+ * Finds the batches of an earlier command without writing. The id's first {@linkplain CommandClaim arbiter} knows whether there
  * are any, so only a repeated command queries further partitions. Each search fails with the exception of a Kafka error, which is
  * retriable while a transaction with the id is open. Runs on the sender's loop.
  */
@@ -33,6 +33,13 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
 
     /** The last record of a batch. */
     public record Position(String topic, int partition, long offset) {}
+
+    private record Used(CommandId id, ClaimLog.Claim claim) {
+        boolean mayBeIn(TopicImage topic) {
+            return claim.lost()
+                    || claim.arbiters().stream().anyMatch(one -> one.topic().id().equals(topic.id()));
+        }
+    }
 
     /** Returns the current placement, and then those that the topic may have had. */
     public static Set<KeyPlacement> placements(TopicImage topic) {
@@ -50,22 +57,14 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
         return all;
     }
 
-    /** Returns whether partition 0 may have been the only one, and so may be an arbiter without a claim. */
-    static boolean hasGrown(TopicImage topic) {
-        return !CreationStamps.earlierCounts(topic).isEmpty();
-    }
-
     /** Finds the id's batches in some topics, whatever their content. */
     public CompletableFuture<List<Position>> positions(List<TopicImage> topics) {
         List<Position> found = new ArrayList<>();
-        return SharedWriter.forAll(topics, topic -> locate(topic, id)).thenCompose(first -> {
+        return locate(id).thenCompose(used -> {
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-            if (first.stream().anyMatch(Optional::isPresent)) {
-                // A transaction that has committed meanwhile can have written to a topic that has already responded.
-                for (TopicImage topic : topics) {
-                    done = done.thenCompose(earlier -> locate(topic, id))
-                            .thenCompose(stored -> stored.map(used -> addPositions(topic, used, found))
-                                    .orElseGet(() -> CompletableFuture.completedFuture(null)));
+            for (TopicImage topic : topics) {
+                if (used.isPresent() && used.get().mayBeIn(topic)) {
+                    done = done.thenCompose(earlier -> addPositions(topic, used.get().id(), found));
                 }
             }
             return done.thenApply(all -> found.stream()
@@ -93,11 +92,11 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
                 .filter(key -> !key.records().isEmpty())
                 .forEach(key -> written.put(key.topic().id(), key.topic()));
         List<TopicImage> topics = List.copyOf(written.values());
-        return SharedWriter.forAll(topics, topic -> locate(topic, id))
-                .thenCompose(all -> all.stream()
-                        .flatMap(Optional::stream)
-                        .findFirst()
-                        .map(used -> compare(request, topics, used).thenApply(Optional::of))
+        if (topics.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return locate(id)
+                .thenCompose(found -> found.map(used -> compare(request, topics, used.id()).thenApply(Optional::of))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
@@ -136,31 +135,24 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
                 .toList();
     }
 
-    /** Returns the id or the successor under which a topic has stored a command. */
-    private CompletableFuture<Optional<CommandId>> locate(TopicImage topic, CommandId next) {
-        return arbiters(topic, next)
-                .thenCompose(arbiters -> SharedWriter.forAll(arbiters, one -> query(topic, one, next.asVoid())))
-                .thenCompose(results -> {
-                    if (results.stream().anyMatch(result -> result.error() == CommandId.REUSED)) {
-                        return CompletableFuture.completedFuture(Optional.of(next));
-                    }
-                    return results.stream().anyMatch(result -> result.error() == Errors.NONE)
-                            ? locate(topic, next.next())
-                            : CompletableFuture.completedFuture(Optional.empty());
-                });
+    /** Returns the id or the successor under which a command is stored. An id whose claim is lost counts as used. */
+    private CompletableFuture<Optional<Used>> locate(CommandId next) {
+        return writer.claims().find(from, next).thenCompose(claim -> {
+            if (claim.isEmpty()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            Optional<Used> used = Optional.of(new Used(next, claim.get()));
+            return hasCommand(claim.get(), next).thenCompose(stored -> stored
+                    ? CompletableFuture.completedFuture(used)
+                    : locate(next.next()).thenApply(later -> later.isEmpty() && claim.get().lost() ? used : later));
+        });
     }
 
-    private CompletableFuture<List<Integer>> arbiters(TopicImage topic, CommandId next) {
-        if (topic.partitionCount() == 1) {
-            return CompletableFuture.completedFuture(List.of(0));
-        }
-        return writer.claim(from, next.claim(topic.id(), 0).asVoid(), false).thenApply(result -> {
-            List<Integer> arbiters = new ArrayList<>(hasGrown(topic) ? List.of(0) : List.of());
-            if (result.error() != CommandId.UNKNOWN) {
-                arbiters.add(CommandClaim.arbiterIn(result, topic));
-            }
-            return arbiters;
-        });
+    private CompletableFuture<Boolean> hasCommand(ClaimLog.Claim claim, CommandId next) {
+        return claim.first()
+                .map(arbiter -> query(arbiter.topic(), arbiter.partition(), next.asVoid())
+                        .thenApply(result -> result.error() == CommandId.REUSED))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /** Completes with NONE if the partition has the id with this digest, and otherwise with REUSED or UNKNOWN. */

@@ -59,8 +59,7 @@ record PartitionGroup(TopicImage topic, int partition, List<Integer> keys, int s
 
     /** Includes the shape in the digest, so that a retry never takes offsets from a batch with other keys. */
     CommandId idIn(CommandId command) {
-        return new CommandId(
-                command.producerId(), Math.max(CommandId.VOID + 1, (command.digest() ^ shape) & Integer.MAX_VALUE));
+        return command.with(command.digest() ^ shape);
     }
 
     Append append(List<KeyWrite> request) {

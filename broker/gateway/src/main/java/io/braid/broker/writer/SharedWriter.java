@@ -15,7 +15,6 @@ import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.records.CommandId;
-import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.stream.StreamChange;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
@@ -27,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,20 +61,22 @@ public final class SharedWriter {
     private final Supplier<ClusterImage> images;
     private final Supplier<CompletableFuture<OptionalLong>> producerIds;
     private final Map<EventExecutor, AppendQueue> byLoop = new ConcurrentHashMap<>();
-    private final Supplier<CompletableFuture<Errors>> claimsTopic;
+    private final ClaimLog claims;
     private final CreationQueue creations;
 
     /**
      * @param producerIds allocates an unused id, or none if no controller is available
      * @param claimsTopic creates {@link CommandId#CLAIMS_TOPIC} if it is missing
+     * @param readers may block on files
      */
     public SharedWriter(
             InternalRequests requests,
             DataService data,
             Supplier<ClusterImage> images,
             Supplier<CompletableFuture<OptionalLong>> producerIds,
-            Supplier<CompletableFuture<Errors>> claimsTopic) {
-        this.claimsTopic = claimsTopic;
+            Supplier<CompletableFuture<Errors>> claimsTopic,
+            Executor readers) {
+        this.claims = new ClaimLog(this, data, images, claimsTopic, readers);
         this.requests = requests;
         this.data = data;
         this.creations = new CreationQueue(requests);
@@ -147,23 +149,8 @@ public final class SharedWriter {
         return append(from, Append.placeholder(topic, partition, 0).with(StreamChange.QUERY), id, OptionalInt.empty());
     }
 
-    /** Stores or queries a {@linkplain CommandClaim claim}. */
-    CompletableFuture<WriteResult> claim(Sender from, CommandId claim, boolean store) {
-        Optional<TopicImage> topic = images.get().topic(CommandId.CLAIMS_TOPIC);
-        if (topic.isEmpty()) {
-            return claimsTopic
-                    .get()
-                    .thenComposeAsync(
-                            error -> images.get().topic(CommandId.CLAIMS_TOPIC).isPresent()
-                                    ? claim(from, claim, store)
-                                    : CompletableFuture.completedFuture(WriteResult.failed(
-                                            error == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : error, null)),
-                            from.loop());
-        }
-        int partition = Math.floorMod(claim.producerId(), topic.get().partitionCount());
-        Append append = Append.placeholder(
-                topic.get(), partition, NodeRuntime.of(from.loop()).wallMs());
-        return append(asNode(from), store ? append : append.with(StreamChange.QUERY), claim, OptionalInt.empty());
+    ClaimLog claims() {
+        return claims;
     }
 
     /** Returns the sender of the steps for which the user needs no permission. */

@@ -57,7 +57,8 @@ class SharedWriterTest {
             new ForwardedData(requests),
             () -> IMAGE,
             () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
-            CompletableFuture::new);
+            CompletableFuture::new,
+Runnable::run);
 
     @Test
     void onlyTheAppendsOfOneHostShareARequest() {

@@ -56,7 +56,8 @@ class StreamDeletionTest implements MetadataSource, StreamStore.Node {
                 null,
                 this::image,
                 CompletableFuture::new,
-                CompletableFuture::new);
+                CompletableFuture::new,
+Runnable::run);
         Caller caller = new Caller(
                 Principal.ANONYMOUS, "HTTP", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "http");
         deletion = new StreamStore(writer, this, (user, operation, type, name) -> true, Runnable::run, this)

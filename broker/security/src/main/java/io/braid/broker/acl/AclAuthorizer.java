@@ -52,10 +52,14 @@ final class AclAuthorizer implements Authorizer {
                     || allowsMqttState(caller, operation, name);
         }
         return superUsers.contains(principal)
-                || (type == ResourceType.TRANSACTIONAL_ID
-                        && caller.principal().equals(Principal.APPENDING_NODE)
-                        && CommandId.isCommand(name))
+                || (caller.principal().equals(Principal.APPENDING_NODE) && isOfCommands(type, name))
                 || allows(acls.get().decide(principal, address(caller), operation, type, name));
+    }
+
+    private static boolean isOfCommands(ResourceType type, String name) {
+        return type == ResourceType.TOPIC
+                ? CommandId.CLAIMS_TOPIC.equals(name)
+                : type == ResourceType.TRANSACTIONAL_ID && CommandId.isCommand(name);
     }
 
     /** These topics have the data of other topics, and wills that act for other users. No default, wildcard or prefix opens them. */

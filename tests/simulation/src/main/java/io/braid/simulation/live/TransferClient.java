@@ -159,7 +159,10 @@ final class TransferClient extends Actor {
                     page.flatMap(KeyPage::version),
                     keys.size() < written ? posting.text() : null));
         }
-        if (random.oneIn(4)) {
+        if (random.oneIn(8)) {
+            keys.clear(); // so that commands with one id can have no common topic
+        }
+        if (keys.isEmpty() || random.oneIn(4)) {
             keys.add(key(table.get(), "last", Optional.empty(), command));
         }
         return Optional.of(new Transfer(command, oracle.newId(random), keys));

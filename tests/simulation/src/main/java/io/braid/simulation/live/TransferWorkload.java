@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -31,7 +32,7 @@ public final class TransferWorkload extends Actor implements Workload {
                     "arbiter-ignored",
                     "a command with an id need not write to the id's arbiter",
                     "transfers",
-                    cluster -> Probes.skip("io.braid.broker.writer.CommandClaim.writesTo", true)));
+                    cluster -> Probes.skip("io.braid.broker.writer.CommandClaim.acquire", CompletableFuture.completedFuture(null))));
 
     static final String HISTORY = "accounts.history";
     static final String TABLE = "accounts.table";

@@ -89,7 +89,8 @@ class EarlierAttemptTest {
                         new InternalRequests(request -> request.reply(respond((ProduceRequestData) request.body())))),
                 () -> IMAGE,
                 () -> CompletableFuture.completedFuture(OptionalLong.of(1)),
-                CompletableFuture::new);
+                CompletableFuture::new,
+Runnable::run);
         List<NewRecord> records = IntStream.range(0, keys)
                 .mapToObj(i -> new NewRecord(OptionalInt.empty(), new SimpleRecord(("k" + i).getBytes(UTF_8), null)))
                 .toList();

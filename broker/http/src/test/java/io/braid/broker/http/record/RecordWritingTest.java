@@ -66,7 +66,8 @@ class RecordWritingTest {
                             .ifPresentOrElse(request::reply, () -> request.close("overloaded")))),
             () -> ClusterImage.EMPTY,
             () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
-            CompletableFuture::new);
+            CompletableFuture::new,
+Runnable::run);
 
     @ParameterizedTest
     @EnumSource(names = {"BROKER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER"})

@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,6 +40,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,8 +51,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class AtomicAppendCases extends KeyCases {
     private static final String ID = "idempotency-key";
 
+    /** Keeps the ids of different tests apart, because they share a node. */
+    private int test;
+
     AtomicAppendCases(TestNode node) {
         super(node);
+    }
+
+    @BeforeEach
+    void nextTest() {
+        test++;
+    }
+
+    private String id(String name) {
+        return name + "-" + test;
     }
 
     private String topic(String name, int partitions) throws Exception {
@@ -69,7 +84,7 @@ abstract class AtomicAppendCases extends KeyCases {
     }
 
     private Reply command(String id, String... items) throws Exception {
-        return http.post("/v1/append", "{'appends': " + List.of(items) + "}", ID, id);
+        return http.post("/v1/append", "{'appends': " + List.of(items) + "}", ID, id(id));
     }
 
     private JsonNode load(String topic, String key) throws Exception {
@@ -250,20 +265,20 @@ abstract class AtomicAppendCases extends KeyCases {
         String key = create("single" + timestamps, 4, PLACED + ", 'message.timestamp.type': '" + timestamps + "'")
                 + "/keys/a";
         String body = "{'records': [{'value': 1}, {'value': 2}]}";
-        Reply first = http.post(key, body, ID, "one", "if-none-match", "*");
+        Reply first = http.post(key, body, ID, id("one"), "if-none-match", "*");
         assertThat(first.header("etag")).isEqualTo(http.get(key).header("etag"));
-        ok(http.post(key, "{'value': 3}", ID, "two", "if-match", first.header("etag")));
+        ok(http.post(key, "{'value': 3}", ID, id("two"), "if-match", first.header("etag")));
 
         for (Reply retry : List.of(
-                http.post(key, body, ID, "one", "if-none-match", "*"),
-                http.post(key, body, ID, "one", "if-match", "W/\"weak\""),
-                http.post(key, body, ID, "one"))) {
+                http.post(key, body, ID, id("one"), "if-none-match", "*"),
+                http.post(key, body, ID, id("one"), "if-match", "W/\"weak\""),
+                http.post(key, body, ID, id("one")))) {
             assertThat(ok(retry).get("records")).isEqualTo(ok(first).get("records"));
             assertThat(retry.json().get("duplicate").asBoolean()).isTrue();
             assertThat(retry.header("etag")).isEqualTo(first.header("etag"));
         }
-        assertThat(http.post(key, "{'value': 4}", ID, "one").status()).isEqualTo(422);
-        assertThat(http.post(key, "{'value': 4}", ID, "three", "if-none-match", "*")
+        assertThat(http.post(key, "{'value': 4}", ID, id("one")).status()).isEqualTo(422);
+        assertThat(http.post(key, "{'value': 4}", ID, id("three"), "if-none-match", "*")
                         .status())
                 .isEqualTo(412);
         assertThat(values(key)).containsExactly("1", "2", "3");
@@ -378,7 +393,7 @@ abstract class AtomicAppendCases extends KeyCases {
                 "appends[0].records[0] has a key", append(item(t, "a", "", "1, 'key': 'b'")),
                 "appends[1].topic is missing", append(good, "{'key': 'b'}"),
                 "only some records have a timestamp", command("x", item(t, "a", "", 1, "2, 'timestamp': " + T0)),
-                "Idempotency-Key has 256 characters", command("x".repeat(256), good),
+                "Idempotency-Key has 256 characters", command("x".repeat(256 - id("").length()), good),
                 "does not support If-Match", http.post("/v1/append", "{'appends': [" + good + "]}", "if-match", "*"));
 
         replies.forEach((message, reply) -> {
@@ -435,17 +450,17 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(ok(command("one", item(t, "a", "", 1))).has("duplicate")).isTrue();
     }
 
-    private static AppendKeysResponse appendKeys(ClusterClient client, String topic, String key, int records) {
+    private AppendKeysResponse appendKeys(ClusterClient client, String topic, String key, int records) {
         var record = new AppendKeysRequest.Entry(Optional.of(Utils.utf8("1")), List.of(), -1);
         var change = new AppendKeysRequest.Change(
                 topic, Utils.utf8(key), Optional.empty(), Optional.empty(), Collections.nCopies(records, record));
-        var request = new AppendKeysRequest("one", List.of(change));
+        var request = new AppendKeysRequest(id("one"), List.of(change));
         return client.ask("the result", link -> link.request(KeyApis.VERSION, request, AppendKeysResponse.class))
                 .join();
     }
 
     private Reply search(String id, String topics) throws Exception {
-        return http.post("/v1/append/search", "{'topics': " + topics + "}", ID, id);
+        return http.post("/v1/append/search", "{'topics': " + topics + "}", ID, id(id));
     }
 
     @Test
@@ -496,6 +511,58 @@ abstract class AtomicAppendCases extends KeyCases {
                     .containsExactly(replies.get(0).status(), replies.get(1).status());
         }
         assertThat(history(t, "a").size() + history(t, "c").size()).isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void commandsWithoutACommonTopicShareTheirIds(int partitions) throws Exception {
+        String one = topic("left", partitions);
+        String other = topic("right", partitions);
+        for (int round = 0; round < 8; round++) {
+            String id = "id-" + round;
+
+            List<Reply> replies =
+                    concurrently(() -> command(id, item(one, "a", "", 1)), () -> command(id, item(other, "a", "", 1)));
+
+            assertThat(replies).extracting(Reply::status).containsExactlyInAnyOrder(200, 422);
+        }
+        assertThat(history(one, "a").size() + history(other, "a").size()).isEqualTo(8);
+
+        assertThat(command("rejected", item(one, "c", "'ifExists': true", 2)).status()).isEqualTo(412);
+        ok(command("rejected", item(other, "c", "", 2)));
+        assertThat(command("rejected", item(one, "c", "", 2)).status()).isEqualTo(422);
+    }
+
+    @Test
+    void idIsUsedWhileOneOfItsTopicsExists() throws Exception {
+        List<String> topics = List.of(topic("first", 1), topic("second", 1));
+        String[] items = {item(topics.get(0), "a", "", 1), item(topics.get(1), "a", "", 1)};
+        ok(command("one", items));
+        for (String name : topics) {
+            assertThat(http.send("DELETE", "/v1/topics/" + name, "").status()).isEqualTo(204);
+            create(name, 1, PLACED);
+
+            assertThat(command("one", items).status()).isEqualTo(name.equals(topics.get(0)) ? 422 : 200);
+        }
+        assertThat(ok(command("one", items)).has("duplicate")).isTrue();
+    }
+
+    @Test
+    void idIsNotStoredAgainAfterItsClaimWasDeleted() throws Exception {
+        String t = topic("unclaimed", 4);
+        JsonNode first = ok(command("one", item(t, "a", "", 1)));
+        node.admin()
+                .deleteRecords(IntStream.range(0, 16)
+                        .boxed()
+                        .collect(Collectors.toMap(
+                                partition -> new TopicPartition("__append_ids", partition),
+                                partition -> RecordsToDelete.beforeOffset(-1))))
+                .all()
+                .get();
+
+        assertThat(ok(command("one", item(t, "a", "", 1))).get("appends")).isEqualTo(first.get("appends"));
+        assertThat(command("one", item(t, "c", "", 1)).status()).isEqualTo(422);
+        assertThat(ok(search("one", "['" + t + "']")).findValues("offset")).isEqualTo(first.findValues("offset"));
     }
 
     @Test
