@@ -58,7 +58,7 @@ def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, top
     accounts = accounts_in(topic)
     client.append(topic, "ann", {"amount": 100})
     elsewhere = accounts_in(new_topic(client))
-    first = client.decide(transfer(accounts, "ann", "bob", 10), id="rent")
+    first = client.decide(transfer(accounts, "ann", "bob", 10), id=topic)
     behind_snapshot = accounts_in(topic, Snapshots(new_topic(client), every=1))
     client.get(behind_snapshot, "ann")
     repeats = [
@@ -70,7 +70,7 @@ def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, top
         lambda decision: decision.append(elsewhere, "ann", {"amount": decision.load(accounts, "ann")}),
     ]
     for command in repeats:
-        commit = client.decide(command, id="rent")
+        commit = client.decide(command, id=topic)
         assert (commit.duplicate, commit.appends[0].offset) == (True, first.appends[-1].offset)
     with pytest.raises(Declined):
         client.decide(transfer(accounts, "ann", "bob", 95), id="holiday")
@@ -89,10 +89,10 @@ def test_repeat_with_other_keys_has_all_positions_of_the_first_call(client: Clie
     def positions(commit: Commit) -> set[tuple[str, int, int]]:
         return {(one.topic, one.partition, one.offset) for one in commit.appends}
 
-    first = client.decide(order, id="order")
+    first = client.decide(order, id=orders.topic)
     assert len(positions(first)) == 3  # With four partitions, the keys a, c and d have different ones.
     for command in order, lambda decision: decision.append(orders, "c", {"amount": 1}):
-        repeat = client.decide(command, id="order", topics=[outbox.topic])
+        repeat = client.decide(command, id=orders.topic, topics=[outbox.topic])
         assert (repeat.duplicate, positions(repeat)) == (True, positions(first))
     assert client.load(orders.topic, "c").records == []
 
@@ -142,11 +142,11 @@ def test_erasure_covers_snapshots_even_during_a_load(client: Client, topic: str,
     assert [receipt["topic"] for receipt in client.erase(accounts, "ann")] == [topic, snapshots.topic]
     assert client.load(snapshots.topic, "ann").records == []
 
-    def erase_before_the_state(request: bytes) -> None:
-        if b'"state"' in request:
+    def erase_before_a_write(request: bytes) -> None:
+        if b'"appends"' in request:
             client.erase(accounts, "bob")
 
-    proxy.before_request = erase_before_the_state
+    proxy.before_request = erase_before_a_write
     with Client(proxy.url) as late:
         late.get(accounts, "bob")
     assert client.load(snapshots.topic, "bob").records == []

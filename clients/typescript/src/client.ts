@@ -26,6 +26,7 @@ interface PageJson extends Partial<Record<'partial' | 'openTransaction' | (typeo
   cursor: string;
   end: boolean;
   version?: string;
+  lastErasure?: number;
   until?: string;
   warnings?: Warning[];
 }
@@ -87,7 +88,7 @@ export class Client {
       records.push(...page.records.map(parseRecord<V>));
       cursor = page.cursor;
       if (page.openTransaction) await backoff.pauseOrThrow(new Unavailable('OPEN_TRANSACTION', `a transaction with ${subject} is still open`));
-      else if (page.end) return { records, cursor, partial, version: page.version };
+      else if (page.end) return { records, cursor, partial, version: page.version, lastErasure: page.lastErasure ?? 0 };
     }
   }
 
@@ -218,7 +219,8 @@ export class Client {
       const page = await this.#session.request<PageJson>('GET', target, undefined, { waitMs: 10_000 });
       const { records, cursor, end, warnings = [] } = page;
       [after, until] = [cursor, page.until ?? until];
-      yield { records: records.map(parseRecord<V>), cursor, partial: hasGap(topic, warnings, allowPartial) };
+      const gaps = warnings.filter(warning => warning.code !== ERASED);
+      yield { records: records.map(parseRecord<V>), cursor, partial: hasGap(topic, gaps, allowPartial), erased: gaps.length < warnings.length };
       const delay = warnings.find(warning => DELAYS.includes(warning.code));
       if (delay && records.length === 0) await backoff.pauseOrThrow(new Unavailable(delay.code, delay.message));
       else if (end && !delay) return;

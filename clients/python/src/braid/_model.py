@@ -71,7 +71,7 @@ class Page:
     cursor: str
     partial: bool
     erased: bool = field(default=False, kw_only=True)
-    """Whether `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated."""
+    """Whether `read` or `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated."""
 
 
 @dataclass(slots=True)
@@ -79,6 +79,8 @@ class History(Page):
     """All records up to now. A read by header has no `version`, nor has a topic with several partitions and no `key.partitioner`."""
 
     version: str | None
+    last_erasure: int = 0
+    """Identifies the latest erasure of keys in the topic."""
 
 
 @dataclass(slots=True)
