@@ -117,11 +117,13 @@ record NewErasure(
             List<Plan> unstarted = copies.stream()
                     .filter(copy -> image.erasures().get(copy.erasure().id()).isEmpty())
                     .toList();
-            Stream.concat(unstarted.stream(), Stream.of(own))
-                    .flatMap(plan -> plan.tombstones().stream())
-                    .forEach(tombstones -> tombstones.write(writer, caller, node.nowMs()));
-            unstarted.forEach(copy -> start(copy.erasure(), extent(copy, keys, List.of()), warnings));
-            start(own.erasure(), extent, warnings);
+            List<Erasure> ofCopies =
+                    unstarted.stream().map(this::writeTombstones).toList();
+            Erasure erasure = writeTombstones(own);
+            for (int i = 0; i < unstarted.size(); i++) {
+                start(ofCopies.get(i), extent(unstarted.get(i), keys, List.of()), warnings);
+            }
+            start(erasure, extent, warnings);
             awaitHidden(copyIds);
         }
         return new EraseResponse(
@@ -193,6 +195,15 @@ record NewErasure(
                 .map(topic ->
                         new Tombstones(requireWritable(topic), keys.likelyStored(matches.matched(), matches.exact())));
         return new Plan(erasure, (int) topics.stream().filter(erasure::covers).count(), records, matches, tombstones);
+    }
+
+    /** Returns the erasure to start. */
+    private Erasure writeTombstones(Plan plan) {
+        Erasure erasure = plan.erasure();
+        return plan.tombstones()
+                .map(tombstones -> tombstones.write(erasure.targets().get(0), writer, caller, node.nowMs()))
+                .map(target -> erasure.with(erasure.state(), List.of(target)))
+                .orElse(erasure);
     }
 
     private TopicImage requireWritable(TopicImage topic) {

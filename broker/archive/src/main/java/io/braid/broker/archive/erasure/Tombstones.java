@@ -2,10 +2,13 @@ package io.braid.broker.archive.erasure;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.data.WriteResult;
+import io.braid.image.ErasureTarget;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -38,9 +41,13 @@ public record Tombstones(TopicImage topic, List<byte[]> keys) {
         }
     }
 
-    /** Blocks, and throws an {@link ApiException}. */
-    void write(Writer writer, Caller caller, long nowMs) {
+    /**
+     * Writes the tombstones, and returns a target that ends at the first one in each partition. Otherwise a record that arrived
+     * since the ends were read would stay readable, although a tombstone follows it. Blocks, and throws an {@link ApiException}.
+     */
+    ErasureTarget write(ErasureTarget target, Writer writer, Caller caller, long nowMs) {
         KeyPlacement placement = topic.keyPlacement();
+        Map<Integer, Long> ends = new HashMap<>();
         for (int from = 0; from < keys.size(); from += WINDOW) {
             List<CompletableFuture<WriteResult>> results =
                     keys.subList(from, Math.min(keys.size(), from + WINDOW)).stream()
@@ -48,8 +55,16 @@ public record Tombstones(TopicImage topic, List<byte[]> keys) {
                                             caller, topic, placement.home(key), new SimpleRecord(nowMs, key, null))
                                     .exceptionally(failure -> WriteResult.failed(Errors.forException(failure), null)))
                             .toList();
-            results.stream().map(ErasureNode::await).forEach(this::check);
+            for (int i = 0; i < results.size(); i++) {
+                WriteResult result = ErasureNode.await(results.get(i));
+                check(result);
+                ends.merge(placement.home(keys.get(from + i)), result.baseOffset(), Math::min);
+            }
         }
+        target.ends().forEach(end -> ends.merge(end.partition(), end.offset(), Math::max));
+        return target.withEnds(ends.entrySet().stream()
+                .map(end -> new ErasureTarget.End(end.getKey(), end.getValue()))
+                .toList());
     }
 
     /** Omits the leader's message, which may quote the key. */

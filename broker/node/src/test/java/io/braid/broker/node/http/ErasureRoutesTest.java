@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -127,6 +129,31 @@ class ErasureRoutesTest {
         assertThat(http.post(PATH, body.replace("true", "false")).json().has("tombstones"))
                 .isFalse();
         assertThat(http.get(topic + "/records").json().get("records")).isEmpty();
+    }
+
+    @Test
+    void writeThatRacesWithAnErasureIsErasedOrFollowsTheTombstone() throws Exception {
+        create("racing", Map.of("key.index", "true", "key.partitioner", "crc32"));
+        String key = "/v1/topics/racing/keys/ann";
+        await().until(() -> http.get(key).status() == 200);
+        AtomicBoolean erased = new AtomicBoolean();
+        FutureTask<Void> writing = new FutureTask<>(() -> {
+            while (!erased.get()) {
+                http.post(key, "{'value': 'private'}");
+            }
+            return null;
+        });
+        new Thread(writing).start();
+        try {
+            for (int i = 0; i < 3; i++) {
+                http.post(PATH, "{'topic': 'racing', 'keys': ['ann'], 'tombstone': true}");
+                assertThat(http.get(key + "?limit=1").json().at("/records/0/value"))
+                        .hasToString("null");
+            }
+        } finally {
+            erased.set(true);
+            writing.get();
+        }
     }
 
     @Test
