@@ -291,7 +291,7 @@ public final class Client implements RequestSender, AutoCloseable {
         subject = tokenSubject;
     }
 
-    /** Returns the subject of the request's token, or an empty string. */
+    /** Returns the owner of the command ids of the request's token, or an empty string. */
     public String subject() {
         return subject;
     }

@@ -189,7 +189,7 @@ public final class StreamApi implements HttpService {
             implements Admission {
         @Override
         public CompletableFuture<Response> run(Route route, Call call) {
-            token.flatMap(StreamToken::subject).ifPresent(call.client()::actFor);
+            token.flatMap(StreamToken::idOwner).ifPresent(call.client()::actFor);
             return token.isPresent() && token.get().scope().isPresent()
                     ? api.logins.guard().run(token.get().scope().get(), route, call)
                     : route.handler().handle(call);
