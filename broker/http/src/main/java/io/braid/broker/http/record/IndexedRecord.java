@@ -39,7 +39,8 @@ final class IndexedRecord implements Record {
             return StoredRecord.large(partition(), offset(), timestamp(), sizeInBytes());
         }
         StoredRecord stored = StoredRecord.of(partition(), this, maxValue, decoder);
-        return headerCount == 0 ? stored : stored.orPlaceholder();
+        // With headers, the JSON may be as large as that of the largest record without any.
+        return headerCount == 0 ? stored : stored.orPlaceholder(2L * Fetched.MAX_BYTES);
     }
 
     @Override

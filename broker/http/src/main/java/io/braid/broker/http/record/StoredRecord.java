@@ -103,11 +103,15 @@ record StoredRecord(
      * control character in a header name becomes six bytes.
      */
     StoredRecord orPlaceholder() {
+        return orPlaceholder(Fetched.MAX_BYTES);
+    }
+
+    StoredRecord orPlaceholder(long maxJsonBytes) {
         long nameChars = 0;
         for (Header header : headers) {
             nameChars += header.name().length();
         }
-        return 2L * heldBytes() + 4 * nameChars > Fetched.MAX_BYTES
+        return 2L * heldBytes() + 4 * nameChars > maxJsonBytes
                 ? large(partition, offset, timestampMs, sizeBytes)
                 : this;
     }

@@ -57,7 +57,7 @@ enum ValueFormat {
             out.put("\"").put(bytes).put("\"");
             return;
         }
-        int textBytes = this == BASE64 ? -1 : textBytes(bytes, truncated);
+        int textBytes = this == BASE64 ? -1 : textBytes(bytes, truncated, embeds);
         if (textBytes < 0) {
             writeBinary(out, bytes);
         } else if (embeds) {
@@ -109,13 +109,13 @@ enum ValueFormat {
         return line;
     }
 
-    /** Returns the size of the complete characters, or -1 if the bytes are not printable UTF-8. */
-    private static int textBytes(byte[] bytes, boolean truncated) {
+    /** Returns the size of the complete characters, or -1 if the bytes are not printable UTF-8. JSON may contain DEL. */
+    private static int textBytes(byte[] bytes, boolean truncated, boolean isJson) {
         boolean ascii = true;
         for (byte one : bytes) {
             if (one < 0) {
                 ascii = false;
-            } else if ((one < ' ' && one != '\t' && one != '\n' && one != '\r') || one == 0x7f) {
+            } else if ((one < ' ' && one != '\t' && one != '\n' && one != '\r') || (one == 0x7f && !isJson)) {
                 return -1;
             }
         }

@@ -63,6 +63,9 @@ class RecordRulesTest {
     void binaryValuesUseBase64AndTruncationKeepsCharactersIntact() {
         assertThat(show(ValueFormat.AUTO, new byte[] {0, 1}, 10)).isEqualTo("{\"base64\":\"AAE=\"}");
         assertThat(show(ValueFormat.AUTO, new byte[] {(byte) 0xff}, 10)).isEqualTo("{\"base64\":\"/w==\"}");
+        assertThat(show(ValueFormat.AUTO, new byte[] {0x7f}, 10)).isEqualTo("{\"base64\":\"fw==\"}");
+        assertThat(show(ValueFormat.AUTO, new byte[] {'[', '"', 0x7f, '"', ']'}, 10))
+                .isEqualTo("[\"\177\"]");
         byte[] umlauts = "äöü€".getBytes(StandardCharsets.UTF_8);
         assertThat(show(ValueFormat.AUTO, umlauts, 3)).isEqualTo("\"ä\"");
         assertThat(show(ValueFormat.AUTO, umlauts, 8)).isEqualTo("\"äöü\"");
