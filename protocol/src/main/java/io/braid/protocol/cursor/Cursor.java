@@ -37,6 +37,12 @@ public record Cursor(
 
     private static final byte FORMAT = 1;
 
+    /** The format with {@link PartitionRuns}, which keeps a read of many partitions within the length of a URL. */
+    private static final byte PACKED_FORMAT = 2;
+
+    private static final int MIN_PACKED = 256;
+    private static final int MAX_PACKED = 16_384;
+
     /** The text has the trail as the epoch of this impossible partition, so that release 0.5.0 accepts and keeps it. */
     private static final int TRAIL = Integer.MAX_VALUE;
 
@@ -99,7 +105,8 @@ public record Cursor(
         int keyChecksum;
         try {
             ByteReader in = new ByteReader(Base64.getUrlDecoder().decode(text));
-            if (in.readByte() != FORMAT) {
+            int format = in.readByte();
+            if (format != FORMAT && format != PACKED_FORMAT) {
                 throw new MalformedException("unknown format");
             }
             keyChecksum = in.readInt32();
@@ -107,8 +114,17 @@ public record Cursor(
             if (topicId.equals(Uuid.ZERO_UUID)) {
                 throw new MalformedException("no topic id");
             }
-            Map<Integer, Long> offsets = in.readMap(ByteReader::readVarint, ByteReader::readVarlong);
-            Map<Integer, Integer> epochs = new TreeMap<>(in.readMap(ByteReader::readVarint, ByteReader::readVarint));
+            Map<Integer, Long> offsets;
+            Map<Integer, Integer> epochs = new TreeMap<>();
+            if (format == PACKED_FORMAT) {
+                offsets = PartitionRuns.unpack(in.readBytes(), MAX_PACKED);
+                PartitionRuns.unpack(in.readBytes(), MAX_PACKED)
+                        .forEach((partition, epoch) -> epochs.put(partition, epoch.intValue()));
+                epochs.put(TRAIL, in.readVarint());
+            } else {
+                offsets = in.readMap(ByteReader::readVarint, ByteReader::readVarlong);
+                epochs.putAll(in.readMap(ByteReader::readVarint, ByteReader::readVarint));
+            }
             KeyTrail trail = KeyTrail.ofBits(epochs.getOrDefault(TRAIL, 0));
             epochs.remove(TRAIL);
             position = new Cursor(topicId, offsets, epochs, trail);
@@ -127,14 +143,27 @@ public record Cursor(
     /** Returns the opaque, URL-safe form of a history's cursor. It is bound to the key, because it would skip records of another. */
     public String toText(byte[] key) {
         ByteWriter out = new ByteWriter(48);
-        out.writeByte(FORMAT);
+        boolean packs = offsets.size() >= MIN_PACKED && isPackable(offsets) && isPackable(epochs);
+        out.writeByte(packs ? PACKED_FORMAT : FORMAT);
         out.writeInt32(checksum(key));
         out.writeUuid(topicId);
-        out.writeMap(offsets, ByteWriter::writeVarint, ByteWriter::writeVarlong);
-        Map<Integer, Integer> withTrail = new TreeMap<>(epochs);
-        withTrail.put(TRAIL, trail.bits());
-        out.writeMap(withTrail, ByteWriter::writeVarint, ByteWriter::writeVarint);
+        if (packs) {
+            out.writeBytes(PartitionRuns.pack(offsets));
+            out.writeBytes(PartitionRuns.pack(epochs));
+            out.writeVarint(trail.bits());
+        } else {
+            out.writeMap(offsets, ByteWriter::writeVarint, ByteWriter::writeVarlong);
+            Map<Integer, Integer> withTrail = new TreeMap<>(epochs);
+            withTrail.put(TRAIL, trail.bits());
+            out.writeMap(withTrail, ByteWriter::writeVarint, ByteWriter::writeVarint);
+        }
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
+    }
+
+    private static boolean isPackable(Map<Integer, ? extends Number> numbers) {
+        return numbers.size() <= MAX_PACKED
+                && numbers.values().stream()
+                        .allMatch(number -> number.longValue() >= 0 && number.longValue() <= PartitionRuns.MAX_NUMBER);
     }
 
     private static int checksum(byte[] key) {

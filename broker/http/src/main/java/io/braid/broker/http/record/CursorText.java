@@ -22,8 +22,8 @@ final class CursorText {
     private static final String SCAN = "scan.";
     private static final String KEY_SCAN = "key.";
 
-    /** Matches the result of {@link Cursor#toText}, whose first byte is 1. */
-    private static final Pattern HISTORY = Pattern.compile("A[Q-Za-f][A-Za-z0-9_-]{26,}");
+    /** Matches the result of {@link Cursor#toText}, whose first byte is 1 or 2. */
+    private static final Pattern HISTORY = Pattern.compile("A[Q-Za-v][A-Za-z0-9_-]{26,}");
 
     /** Except for a history's cursor, each form can end with a {@linkplain TopicTag topic id and epochs}, and an {@linkplain ErasureNotices erasure mark}. */
     enum Form {

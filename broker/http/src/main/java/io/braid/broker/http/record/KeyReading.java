@@ -18,6 +18,7 @@ import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.braid.protocol.text.KeyText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +27,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Reads a page of a history or of a listing, or the latest records of many keys, with whole values. Used by one thread at a time. */
 final class KeyReading {
     private static final String TIME = "time:";
     private static final String LAST = "last:";
     private static final int DEFAULT_LISTED_KEYS = 100;
+
+    /** Leaves room for the other parameters in a request line. */
+    private static final int MAX_CONTINUATION_CHARS = HttpLimits.MAX_LINE_BYTES - 128;
 
     private enum Direction {
         FORWARD,
@@ -67,7 +72,9 @@ final class KeyReading {
     }
 
     CompletableFuture<Response> byHeader(String name, byte[] value) {
-        return history(KeyQuery.history(topic.name(), value, 1).ofHeader(name));
+        KeyQuery query = KeyQuery.history(topic.name(), value, 1).ofHeader(name);
+        int partition = call.query().number("partition", KeyQuery.ALL_PARTITIONS, 0, topic.partitionCount() - 1);
+        return history(query.inPartition(partition));
     }
 
     private CompletableFuture<Response> history(KeyQuery selection) {
@@ -212,11 +219,18 @@ final class KeyReading {
         KeyPage page = ordered(found.page(), key);
         boolean all = records.size() == found.records().size();
         Cursor next = all ? page.next() : page.within(found.positionAfter(records.size(), backward));
+        String cursor = next.toText(key);
+        if (cursor.length() + call.request().path().length() > MAX_CONTINUATION_CHARS && (!all || page.more())) {
+            throw HttpError.of(
+                    Errors.POLICY_VIOLATION,
+                    KeyText.quote(key) + " is in " + next.offsets().size() + " partitions of topic " + topic.name()
+                            + ", so its cursor is too long for a URL; read it from one partition at a time");
+        }
         Optional<String> etag = all || backward ? page.version().map(KeyAppend::etag) : Optional.empty();
         Response response = Response.records(
                 out -> {
                     RecordJson.write(out.put("{\"records\":"), records, format);
-                    out.put(",\"cursor\":\"").put(next.toText(key));
+                    out.put(",\"cursor\":\"").put(cursor);
                     out.put(all && !page.more() ? "\",\"end\":true" : "\",\"end\":false");
                     if (lastErasure > 0) {
                         out.put(",\"lastErasure\":").putNumber(lastErasure);

@@ -56,7 +56,7 @@ record KeyRoutes(
                 new Route(
                                 "GET",
                                 TOPIC + "/headers/{name}/{value}",
-                                displayAnd("from", "direction", "limit"),
+                                displayAnd("from", "direction", "limit", "partition"),
                                 this::byHeader,
                                 query -> true)
                         .needs(Permission.READ_TOPIC),
@@ -134,7 +134,12 @@ record KeyRoutes(
     }
 
     private KeyReading reading(Call call, TopicImage topic) {
-        return new KeyReading(call, topic, RecordDecoder.of(call, schemas), readings, cluster.image().erasures().lastOfKeys(topic));
+        return new KeyReading(
+                call,
+                topic,
+                RecordDecoder.of(call, schemas),
+                readings,
+                cluster.image().erasures().lastOfKeys(topic));
     }
 
     private CompletableFuture<Response> append(Call call) {

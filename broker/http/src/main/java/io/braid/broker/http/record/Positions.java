@@ -27,8 +27,11 @@ final class Positions {
         String pairs = OBJECT.matcher(text).matches() ? text.replaceAll("[{}\"\\s]", "") : text;
         if (text.startsWith(PackedPositions.PREFIX)) {
             int comma = text.indexOf(',');
-            PackedPositions.parse(comma < 0 ? text : text.substring(0, comma), positions);
-            pairs = comma < 0 ? "" : text.substring(comma + 1);
+            if (comma < 0) {
+                return PackedPositions.parse(text);
+            }
+            PackedPositions.parse(text.substring(0, comma)).forEach(positions::put);
+            pairs = text.substring(comma + 1);
         }
         if (!pairs.isEmpty() && !readPairs(pairs, positions)) {
             throw HttpError.invalid("invalid positions " + text + "; use the form 0:17,3:5");
