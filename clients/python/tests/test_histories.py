@@ -3,11 +3,11 @@ import subprocess
 
 import pytest
 from braid import Append, BraidError, Client, Conflict, IncompleteHistory, Key, Unavailable, Value
-from support import NODES, Proxy, new_topic, values
+from support import NODES, STREAMS, Proxy, new_topic, sign, values
 
 
 def test_keys_values_and_headers_return_unchanged(client: Client, topic: str) -> None:
-    written: list[Value] = ["é 🙂", {"a": [1, None], "base64": "x"}, [2**70], b"\xff\x00", "", None]
+    written: list[Value] = ["é 🙂", {"a": [1, None], "base64": "x"}, [2**70, "\x7f\ud83d"], b"\xff\x00", "", None]
     keys: list[Key] = ["a/b?c=%20+ü", "", ".", "..", "k" * 9000, b"\xff"]
     for key in keys:
         commit = client.append(topic, key, *written, headers={"type": "x", "raw": b"\xfe"})
@@ -26,7 +26,44 @@ def test_input_that_would_change_is_rejected(client: Client, topic: str) -> None
         client.append_all([Append(topic, "a", "text")])
     with pytest.raises(ValueError, match="the id ''"):
         client.append(topic, "a", "x", id="")
+    with pytest.raises(TypeError, match="if_version of 'a'"):
+        client.append(topic, "a", "x", if_version=None)
     assert client.load(topic, "a").records == []
+
+
+def test_missing_key_is_no_conflict_while_an_attempt_is_unanswered(topic: str) -> None:
+    with Proxy() as proxy, Client(proxy.url) as unlucky:
+        with pytest.raises(Conflict):
+            unlucky.append(topic, "a", "x", if_exists=True)
+        proxy.lose = 1
+        with pytest.raises(Unavailable, match="OUTCOME_UNKNOWN"):
+            unlucky.append(topic, "a", "x", if_exists=True)
+
+
+def test_holders_without_a_subject_have_separate_ids(topic: str) -> None:
+    duplicates = []
+    for seconds, holder in enumerate(("ann:", "bob:", "ann:"), 600):
+        with Client(STREAMS, token=sign(topic, seconds, keyPrefix=holder)) as one:
+            duplicates.append(one.append(topic, holder + "cart", "x", id="checkout").duplicate)
+    assert duplicates == [False, False, True]
+
+
+def test_large_record_with_a_header_is_complete(client: Client) -> None:
+    topic = new_topic(client, settings={"key.index": "true", "max.message.bytes": "8000000"})
+    client.append(topic, "a", "x" * 4_200_000, headers={"type": "large"})
+    assert len(client.load(topic, "a").records[0].value) == 4_200_000
+
+
+def test_header_value_in_many_partitions_is_read_in_pages(client: Client) -> None:
+    topic = new_topic(client, 1000, {"key.index": "true", "key.index.headers": "type"})
+    record = {"value": "x", "headers": [{"name": "type", "value": "paid"}]}
+    for _ in range(2):
+        client.request("POST", f"/v1/topics/{topic}/records", {"records": [record | {"partition": i} for i in range(1000)]})
+    history = client.by_header(topic, "type", "paid")
+    assert len({(one.partition, one.offset) for one in history.records}) == len(history.records) >= 2000
+    assert len(history.cursor) < 4000
+    page = client.request("GET", f"/v1/topics/{topic}/headers/type/paid?partition=7")
+    assert {one["partition"] for one in page["records"]} == {7}
 
 
 def test_load_reads_all_pages_and_continues_from_its_cursor(client: Client, topic: str) -> None:

@@ -125,7 +125,13 @@ export class Client {
   async #commit(appends: AppendJson[], id = crypto.getRandomValues(new Uint8Array(16)).toHex()): Promise<Commit> {
     checkId(id);
     type Result = { appends: (Omit<Appended, 'key'> & { key: KeyJson })[]; duplicate?: boolean };
-    const response = await this.#session.request<Result>('POST', '/v1/append', { appends }, { id });
+    const response = await this.#session.request<Result>('POST', '/v1/append', { appends }, { id }).catch((error: unknown) => {
+      if (!(error instanceof Conflict && error.followsUnanswered)) throw error;
+      // A version never returns, but a key can still be created.
+      const failed = (error.body['error'] as { keys?: { index: number }[] } | undefined)?.keys;
+      if (!failed?.every(key => appends[key.index]?.ifExists)) throw error;
+      throw new Unavailable('OUTCOME_UNKNOWN', 'a key does not exist, but a delayed attempt is stored if it is created first', { cause: error });
+    });
     const written = response.appends.filter((_, index) => appends[index]?.records).map(result => ({ ...result, key: decode(result.key) }));
     return { appends: written, duplicate: response.duplicate ?? false };
   }

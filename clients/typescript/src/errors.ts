@@ -4,6 +4,8 @@ export class BraidError extends Error {
   status: number | undefined;
   body: Record<string, unknown> = {};
   retryAfterMs = 0;
+  /** Whether an earlier attempt of the call may still reach a node. */
+  followsUnanswered = false;
 
   constructor(code: string, message: string, options?: ErrorOptions) {
     super(`${code}: ${message}`, options);

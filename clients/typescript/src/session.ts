@@ -82,11 +82,11 @@ export class Session {
   /** Repeats the request until a node responds. */
   async request<T>(method: string, path: string, body?: unknown, { id, waitMs = 0, retryForMs, signal }: RequestOptions = {}): Promise<T> {
     const headers = new Headers({ 'Accept-Encoding': 'identity' });
-    const content = body === undefined ? null : JSON.stringify(body);
+    const content = body === undefined ? null : JSON.stringify(body, rejectLossy);
     if (content !== null) headers.set('Content-Type', 'application/json');
     if (id !== undefined) headers.set('Idempotency-Key', id);
     const backoff = this.backoff(retryForMs);
-    for (;;) {
+    for (let unanswered = false; ; ) {
       const node = this.#node;
       const token = await this.#authorize(headers);
       let text;
@@ -94,6 +94,8 @@ export class Session {
         const timeout = AbortSignal.timeout(this.#timeoutMs + waitMs);
         text = await (await send(node + path, { method, headers, body: content }, timeout, signal)).text();
       } catch (error) {
+        if (error instanceof BraidError) error.followsUnanswered = unanswered;
+        unanswered ||= !(error instanceof BraidError && (error.status === 401 || error.status === 429));
         await this.#recover(error, node, token, backoff, signal);
         continue;
       }
@@ -181,6 +183,15 @@ export class Session {
     const usableAt = (candidate: string) => Math.max(now, this.#avoidedUntil.get(candidate) ?? 0);
     this.#node = [...this.#nodes.slice(following), ...this.#nodes.slice(0, following)].reduce((best, next) => (usableAt(next) < usableAt(best) ? next : best));
   }
+}
+
+/** Rejects the values that JSON would silently turn into null or an empty object. */
+function rejectLossy(name: string, value: unknown): unknown {
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (typeof value === 'number' ? !Number.isFinite(value) : typeof value === 'object' && !['Object', 'Array', 'Null'].includes(type)) {
+    throw new TypeError(`cannot store ${typeof value === 'number' ? value : `the ${type}`} in "${name}" as JSON; use plain objects, arrays and finite numbers`);
+  }
+  return value;
 }
 
 async function send(url: string, request: RequestInit, timeout: AbortSignal, signal: AbortSignal | undefined): Promise<Response> {

@@ -22,10 +22,20 @@ test('input that would change its meaning is rejected', async () => {
   // @ts-expect-error
   await assert.rejects(client.append({ ...append, values: [7] }), /cannot store 7/);
   await assert.rejects(client.append({ ...append, values: [{ base64: 'AA==' }] }), /binary/);
+  await assert.rejects(client.append({ ...append, values: [{ amount: NaN }] }), /cannot store NaN in "amount"/);
+  await assert.rejects(client.append({ ...append, values: [{ items: new Map() }] }), /cannot store the Map/);
   await assert.rejects(client.append({ ...append, ifVersion: undefined }), /ifVersion of a/);
   await assert.rejects(client.append(append, { id: '' }), /the id ""/);
   await assert.rejects(client.byHeader('unused', 'customer', '..'), /use another name/);
   await assert.rejects(client.erase('unused', []), /has no keys/);
+});
+
+test('a missing key is no conflict while an attempt is unanswered', async () => {
+  using proxy = await startProxy();
+  const append = { topic: await newTopic(), key: 'a', values: ['x'], ifExists: true };
+  await assert.rejects(new Client(proxy.url).append(append), Conflict);
+  proxy.lose = 1;
+  await assert.rejects(new Client(proxy.url).append(append), { name: 'Unavailable', code: 'OUTCOME_UNKNOWN' });
 });
 
 test('a failed condition writes to no key, and an id stores an append once', async () => {

@@ -7,6 +7,7 @@ import re
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterable, Sequence
 from contextlib import aclosing
 from ssl import SSLContext
+from types import EllipsisType
 from typing import Any, Self, Unpack
 from urllib.parse import quote, urlencode
 
@@ -122,7 +123,7 @@ class AsyncClient:
         key: Key,
         *values: Value,
         headers: Headers | None = None,
-        if_version: str | None = None,
+        if_version: str | None | EllipsisType = ...,
         if_exists: bool | None = None,
         id: str | None = None,
     ) -> Commit:
@@ -135,7 +136,13 @@ class AsyncClient:
 
     async def _commit(self, appends: list[Json], id: str | None) -> Commit:
         _check_id(id)
-        response = await self._session.request("POST", "/v1/append", {"appends": appends}, id=id or os.urandom(16).hex())
+        try:
+            response = await self._session.request("POST", "/v1/append", {"appends": appends}, id=id or os.urandom(16).hex())
+        except Conflict as conflict:  # A version never returns, but a key can still be created.
+            failed = [appends[key["index"]] for key in conflict.body.get("error", {}).get("keys", ())]
+            if conflict.follows_unanswered and failed and all(append.get("ifExists") for append in failed):
+                raise Unavailable("OUTCOME_UNKNOWN", "a key does not exist, but a delayed attempt is stored if it is created first") from conflict
+            raise
         written = [
             Appended(result["topic"], decode(result["key"]), result["partition"], result["offset"], result.get("version"), result.get("partial", False))
             for append, result in zip(appends, response["appends"], strict=True)

@@ -14,6 +14,8 @@ class BraidError(Exception):
         self.status = status
         self.body: dict[str, Any] = {}
         self.retry_after = 0.0
+        self.follows_unanswered = False
+        """Whether an earlier attempt of the call may still reach a node."""
 
     def __str__(self) -> str:
         return f"{self.code}: {self.message}"

@@ -3,6 +3,7 @@
 import base64
 from collections.abc import Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
+from types import EllipsisType
 from typing import Any, Self
 
 from ._errors import BraidError
@@ -98,7 +99,7 @@ class Append:
     values: Sequence[Value] = ()
     _: KW_ONLY
     headers: Headers | None = None
-    if_version: str | None = None
+    if_version: str | None | EllipsisType = ...
     if_exists: bool | None = None
 
     def to_json(self) -> Json:
@@ -107,7 +108,9 @@ class Append:
         fields = {"topic": self.topic, "key": encode(self.key)}
         if self.values:
             fields["records"] = [new_record(value, self.headers) for value in self.values]
-        if self.if_version is not None:
+        if self.if_version is None:
+            raise TypeError(f"if_version of {self.key!r} in {self.topic} is None; pass the version of a load, or omit if_version")
+        if self.if_version is not ...:
             fields["ifVersion"] = self.if_version
         if self.if_exists is not None:
             fields["ifExists"] = self.if_exists

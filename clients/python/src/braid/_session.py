@@ -87,16 +87,19 @@ class Session:
         content = None
         if body is not None:
             headers["Content-Type"] = "application/json"
-            content = _to_json(body).encode()
+            content = _to_json(body).encode(errors="backslashreplace")  # Half a surrogate pair becomes its JSON escape.
         if id is not None:
             headers["Idempotency-Key"] = id
         backoff = self.backoff(retry_for)
+        unanswered = False
         while True:
             node = self._node
             await self._authorize(headers)
             try:
                 response = await self.transport.send(node, method, path, headers, content, self._timeout + wait)
             except BraidError as error:
+                error.follows_unanswered = unanswered
+                unanswered |= error.status not in (401, 429)
                 await self._recover(error, node, headers, backoff)
             else:
                 fields: Json = json.loads(response.decode()) if response else {}
