@@ -18,6 +18,7 @@ import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -90,7 +91,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         // Released clients take a listener that advertises the watch for a direct one.
         ApiCatalog advertised = catalog(catalog, key -> key != WatchApi.KEY);
         this.versions = new ApiVersionsHandler(advertised, brokerId, metadata);
-        metadata.onImage((before, after) -> links.forEach((loop, of) -> loop.execute(() -> of.onImage(after))));
+        metadata.onImage((before, after) -> onEachLoop(of -> of.onImage(after)));
     }
 
     private static ApiCatalog catalog(ApiCatalog all, Predicate<Short> keys) {
@@ -188,9 +189,15 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     /** Closes the connections to other brokers. */
     @Override
     public void close() {
+        onEachLoop(PeerLinks::close);
+    }
+
+    private void onEachLoop(Consumer<PeerLinks> task) {
         links.forEach((loop, of) -> {
-            if (!loop.isShuttingDown()) {
-                loop.execute(of::close);
+            try {
+                loop.execute(() -> task.accept(of));
+            } catch (RejectedExecutionException e) { // The loop's listener has stopped, and closed its connections.
+                links.remove(loop);
             }
         });
     }
