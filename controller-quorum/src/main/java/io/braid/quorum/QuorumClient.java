@@ -87,7 +87,7 @@ public final class QuorumClient implements AutoCloseable {
      */
     public AlterQuorumResponse alter(AlterQuorumRequest request) throws IOException, InterruptedException {
         long deadlineNs = runtime.nowNs() + timeout.toNanos();
-        String problem = "there is no active controller";
+        IOException failure = new IOException("there is no active controller");
         while (true) {
             try {
                 AlterQuorumResponse response = request(request, AlterQuorumResponse.class);
@@ -101,11 +101,11 @@ public final class QuorumClient implements AutoCloseable {
             } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
-                problem = e.getMessage();
+                failure = e;
                 useBootstrapController();
             }
             if (runtime.nowNs() - deadlineNs >= 0) {
-                throw new IOException(problem);
+                throw failure;
             }
             Thread.sleep(RETRY_MS);
         }

@@ -5,7 +5,9 @@ import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
+import io.braid.cli.console.Failure;
 import io.braid.client.network.ClientSecurity;
+import io.braid.client.network.ListenerCheck;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.MutualTls;
 import io.braid.quorum.QuorumClient;
@@ -17,8 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,6 +32,9 @@ import picocli.CommandLine.Option;
 /** Base class of the commands that connect to the controllers. */
 @Command(sortOptions = false)
 abstract class ControllerCommand extends ConsoleCommand {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final String TLS_FIX =
+            "pass the files of a node's cluster.tls.* settings as --tls-key, --tls-certificate and --tls-authority";
 
     @Option(
             names = {"--controller", "--bootstrap-controller"},
@@ -103,13 +112,43 @@ abstract class ControllerCommand extends ConsoleCommand {
         security.warnOfConflict(console);
         security.warnOfUnused(console);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (QuorumClient client = new QuorumClient(at.host(), at.port(), group, timeout, connect())) {
-            return work.with(client);
+        try {
+            ConnectOptions options = connect();
+            try (QuorumClient client = new QuorumClient(at.host(), at.port(), group, timeout, options)) {
+                return work.with(client);
+            } catch (IOException e) {
+                throw CliException.failed(explain(e, at, options.tls().isPresent()), e);
+            }
         } catch (IOException e) {
             throw CliException.failed(e.getMessage(), e);
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
+    }
+
+    /** Adds the fix to a TLS failure. A controller just disconnects a client without TLS, so that case needs a probe. */
+    private String explain(IOException failure, HostPort at, boolean clientUsesTls) {
+        boolean tlsFailed = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(SSLException.class::isInstance);
+        if (clientUsesTls && tlsFailed) {
+            return Failure.withFix(failure.getMessage(), TLS_FIX);
+        }
+        if (failure instanceof QuorumClient.RejectedException
+                || Endpoint.probe(at, PROBE_TIMEOUT).isPresent()) {
+            return failure.getMessage();
+        }
+        boolean controllerUsesTls = new ListenerCheck(Optional.empty(), Optional.empty())
+                .mismatch(at.host(), at.port(), PROBE_TIMEOUT)
+                .filter(SslAuthenticationException.class::isInstance)
+                .isPresent();
+        if (controllerUsesTls && !clientUsesTls) {
+            return Failure.withFix(at + " uses TLS, but this command does not", TLS_FIX);
+        }
+        return clientUsesTls && !controllerUsesTls
+                ? Failure.withFix(
+                        failure.getMessage(),
+                        "if the controller has no cluster.tls.key.file, omit the --tls-* options and the client's TLS settings")
+                : failure.getMessage();
     }
 
     private ConnectOptions connect() throws IOException {

@@ -69,6 +69,8 @@ class SecureCommandTest {
                             .code())
                     .isEqualTo(ExitCode.FAILED);
 
+            checkQuorumCommand(node);
+
             SecuredConsole web = new SecuredConsole(node, made());
             assertThat(web.asAdministrator("/v1/topics/t")).isEqualTo(200);
             assertThat(web.asStranger("/v1/topics/t")).isEqualTo(401);
@@ -88,6 +90,25 @@ class SecureCommandTest {
             assertThat(web.as("tenant", tenant, "/v1/topics")).isEqualTo(200);
             assertThat(web.as("tenant", tenant, "/metrics")).isEqualTo(401);
             assertThat(web.as("metrics", password, "/v1/topics")).isEqualTo(401);
+        }
+    }
+
+    /** Controllers accept only the certificates of nodes. */
+    private void checkQuorumCommand(TestNode node) {
+        Path own = made().resolve("localhost");
+        String status = "quorum status --timeout 1 --controller localhost:" + node.controllerPort();
+        String keys = " --tls-key %s --tls-certificate %s --tls-authority "
+                .formatted(own.resolve("node.key"), own.resolve("node.pem"));
+        assertThat(CommandLineRun.of((status + keys + own.resolve("cluster-authority.pem")).split(" "))
+                        .out())
+                .contains("leader=1");
+        for (String wrong : List.of(
+                status,
+                status + " --command-config " + made().resolve("client.properties"),
+                status.replace("status", "remove 2") + keys + made().resolve("authority.pem"))) {
+            assertThat(CommandLineRun.of(wrong.split(" ")).err())
+                    .as(wrong)
+                    .contains("as --tls-key, --tls-certificate and --tls-authority");
         }
     }
 
