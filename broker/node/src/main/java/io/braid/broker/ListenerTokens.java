@@ -50,6 +50,7 @@ final class ListenerTokens implements AutoCloseable {
             IssuerKeyFile keys = new IssuerKeyFile(Path.of(file), verifier);
             repeat(keys::reload);
             node.metrics().bind(Metric.SECURITY_GAPS, () -> keys.hasProblems() ? 1 : 0, "token_keys");
+            node.metrics().bind(Metric.SECURITY_GAPS, keys::keysWithoutIssuer, "token_issuers");
         }
         return Optional.of(verifier);
     }

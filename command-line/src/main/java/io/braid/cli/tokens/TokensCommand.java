@@ -32,7 +32,8 @@ public final class TokensCommand {
         @Option(
                 names = "--issuer",
                 paramLabel = "USER",
-                description = "The user whose ACLs and quotas apply to the tokens. Default: ANONYMOUS.")
+                description =
+                        "The user whose ACLs and quotas apply to the tokens. While it does not exist, brokers reject the tokens, and 'braid health' warns. Default: ANONYMOUS.")
         private String user = "ANONYMOUS";
 
         @Override

@@ -540,6 +540,12 @@ public final class HealthChecks {
                         "stream.token.keys.file is unreadable or has an invalid line, so a key change may not apply and the node cannot restart",
                         "fix the problem that event=token_keys_invalid names in the node's log");
             }
+            if (raised(Metric.SECURITY_GAPS, "kind").contains("token_issuers")) {
+                report(
+                        Alert.SECURITY_GAP,
+                        "the issuer of a signing key does not exist, so the broker rejects the key's tokens",
+                        "create the user that event=token_issuer_missing names in the node's log, or run braid tokens remove-key");
+            }
         }
 
         void process() {

@@ -68,7 +68,7 @@ public enum Metric {
             "braid.security.gaps",
             Kind.GAUGE,
             "gaps",
-            "The number of unprotected resources: this node's peer_ports and invalid token_keys, groups whose dead_letters have no owner, unencrypted link_credentials, users that may have old_passwords, and possibly deleted users with valid delegation_tokens.",
+            "The number of unprotected resources: this node's peer_ports, invalid token_keys and missing token_issuers, groups whose dead_letters have no owner, unencrypted link_credentials, users that may have old_passwords, and possibly deleted users with valid delegation_tokens.",
             "kind"),
     PROTOCOL_VIOLATIONS(
             "braid.connections.violations",

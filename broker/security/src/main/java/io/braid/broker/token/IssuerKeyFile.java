@@ -25,6 +25,7 @@ public final class IssuerKeyFile {
     private final TokenVerifier verifier;
     private volatile Content applied;
     private Content previous;
+    private volatile List<IssuerKey> withoutIssuer = List.of();
 
     /**
      * Passes the file's keys to a verifier.
@@ -53,6 +54,22 @@ public final class IssuerKeyFile {
             LOG.info("event=token_keys_loaded file={} keys={}", file, now.keys().size());
         }
         previous = now;
+        checkIssuers();
+    }
+
+    /** Only a broker can check this, because a key file may be older than the cluster and its users. */
+    private void checkIssuers() {
+        List<IssuerKey> now = verifier.keysWithoutIssuer();
+        if (!now.equals(withoutIssuer)) {
+            now.forEach(key ->
+                    LOG.warn("event=token_issuer_missing file={} key={} user=\"{}\"", file, key.id(), key.user()));
+            withoutIssuer = now;
+        }
+    }
+
+    /** Returns the number of keys whose issuer did not exist at the last reload. Callable from any thread. */
+    public int keysWithoutIssuer() {
+        return withoutIssuer.size();
     }
 
     /** Returns whether the applied file has an invalid line or is unreadable. Callable from any thread. */

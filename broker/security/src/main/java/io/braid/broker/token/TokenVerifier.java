@@ -6,6 +6,7 @@ import io.braid.protocol.Principal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,15 @@ public final class TokenVerifier {
                         IssuerKey::id,
                         key -> new Issuer(
                                 key, new Principal(Principal.ANONYMOUS.type(), key.user()), users.apply(key.user()))));
+    }
+
+    /** Returns the keys whose issuer does not exist, sorted by id. Their tokens are rejected. */
+    List<IssuerKey> keysWithoutIssuer() {
+        return issuers.values().stream()
+                .filter(issuer -> !issuer.exists().getAsBoolean())
+                .map(Issuer::key)
+                .sorted(Comparator.comparing(IssuerKey::id))
+                .toList();
     }
 
     /**

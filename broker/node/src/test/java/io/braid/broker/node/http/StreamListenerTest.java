@@ -422,10 +422,19 @@ class StreamListenerTest {
         Waits.await("the mistake is reported").until(this::reportsKeyFile);
         Files.writeString(keys, Files.readString(keys).replace("a mistake", ""));
         Waits.await("the report has ended").until(() -> !reportsKeyFile());
+
+        String orphan = "the issuer of a signing key does not exist";
+        Waits.await("bob's key is reported").until(() -> overview().contains(orphan));
+        Files.writeString(keys, Files.readString(keys).replace("\nbob ", "\n# bob "));
+        Waits.await("that report has ended").until(() -> !overview().contains(orphan));
     }
 
     private boolean reportsKeyFile() throws Exception {
-        return admin.get("/v1/overview", "authorization", ADMIN).text().contains("stream.token.keys.file");
+        return overview().contains("stream.token.keys.file");
+    }
+
+    private String overview() throws Exception {
+        return admin.get("/v1/overview", "authorization", ADMIN).text();
     }
 
     @Test
