@@ -39,6 +39,7 @@ public final class NodeConfigSources {
             "BRAID_CONTROLLER",
             "BRAID_CLIENT_CONFIG",
             "BRAID_PROFILE",
+            "BRAID_TABLES",
             "BRAID_IMAGE");
 
     private final Map<String, String> texts = new TreeMap<>();

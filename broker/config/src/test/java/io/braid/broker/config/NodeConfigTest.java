@@ -165,15 +165,16 @@ class NodeConfigTest {
     }
 
     @Test
-    void launcherVariablesAreNotKeys() throws IOException {
+    void variablesOfTheLauncherAndTheCommandLineAreNotKeys() throws IOException {
         String launcher = Files.readString(Path.of("../../bin/braid"));
-        Matcher named = Pattern.compile("\\bBRAID_[A-Z_]+").matcher(launcher);
-        Map<String, String> environment = new HashMap<>(Map.of("BRAID_BOOTSTRAP", "h:1", "BRAID_CONTROLLER", "h:1"));
+        String guide = Files.readString(Path.of("../../docs/guides/command-line.md"));
+        Matcher named = Pattern.compile("\\bBRAID_[A-Z_]+").matcher(launcher + guide);
+        Map<String, String> environment = new HashMap<>();
         while (named.find()) {
             environment.put(named.group(), "x");
         }
 
-        assertThat(environment).containsKeys("BRAID_HEAP", "BRAID_CDS_DIR");
+        assertThat(environment).containsKeys("BRAID_HEAP", "BRAID_CDS_DIR", "BRAID_BOOTSTRAP", "BRAID_TABLES");
         assertThat(new NodeConfigSources().environment(environment).texts()).isEmpty();
     }
 
