@@ -13,18 +13,24 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.operations.RequestSender;
 import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.AlterErasuresRequest.Action;
+import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
 import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.Receipts;
 import io.braid.controller.ErasureDecisions;
+import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureExtent;
+import io.braid.protocol.Principal;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
@@ -41,7 +47,7 @@ public record ErasureRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(
-                Route.post(PATH, this::erase, DryRun.PARAMETER),
+                Route.post(PATH, this::erase, DryRun.PARAMETER).withIdempotency(),
                 Route.post("/v1/erasure-keys", this::readKeys, "column", "exact"),
                 Route.get(PATH, this::list, "after", "limit"),
                 Route.get(
@@ -83,11 +89,42 @@ public record ErasureRoutes(Cluster cluster) {
         return call.content()
                 .get()
                 .thenApply(body -> JsonInput.stream(body, parser -> EraseBody.read(parser, id, dryRun)))
+                .thenApply(request -> call.request()
+                        .header(Route.IDEMPOTENCY_KEY)
+                        .filter(key -> !dryRun)
+                        .map(key -> repeatable(request, call.caller().principal(), key))
+                        .orElse(request))
                 .thenCompose(request -> broker(call)
                         .call(request, EraseResponse.class)
                         .thenApply(response -> dryRun
                                 ? Response.json(Receipts.preview(response, request.keys()))
                                 : accepted(call, response)));
+    }
+
+    /**
+     * Derives the erasure's id from the request, so that a retry returns the first receipt. The id covers the content,
+     * because a completed erasure no longer knows its keys, and would pass for a request with other keys.
+     */
+    private static EraseRequest repeatable(EraseRequest request, Principal user, String idempotencyKey) {
+        if (idempotencyKey.isEmpty()) {
+            throw HttpError.invalid(Route.IDEMPOTENCY_KEY + " is empty; use a random value, such as a UUID");
+        }
+        Uuid hash = Uuid.ZERO_UUID;
+        for (Object part : List.of(
+                user, idempotencyKey, request.name(), request.prefixed(), request.withinMs(), request.tombstones())) {
+            hash = ErasedKeys.hash(hash, StandardCharsets.UTF_8.encode(part.toString()));
+        }
+        for (byte[] key : request.keys()) {
+            hash = ErasedKeys.hash(hash, ByteBuffer.wrap(key));
+        }
+        return new EraseRequest(
+                hash.getMostSignificantBits(),
+                request.name(),
+                request.prefixed(),
+                request.keys(),
+                request.withinMs(),
+                request.validateOnly(),
+                request.tombstones());
     }
 
     private static Response accepted(Call call, EraseResponse response) {

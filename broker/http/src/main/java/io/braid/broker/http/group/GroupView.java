@@ -21,6 +21,7 @@ import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.LagSeries;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,25 +99,6 @@ final class GroupView {
         return Fields.of("lag", lag.records()).withIf(!lag.complete(), "lagIsPartial", true);
     }
 
-    /** Measures the partitions of this response first, and then the group's others, by descending lag. */
-    private CompletableFuture<TimeLags> timeLags(
-            GroupPartitionsResponse page, List<GroupPartition> shown, GroupLag lag) {
-        CompletableFuture<GroupPartitionsResponse> firstPage = from.isStart()
-                ? CompletableFuture.completedFuture(page)
-                : new GroupOperations(client, group).partitions(PartitionCursor.START);
-        return firstPage.thenCompose(first -> {
-            Comparator<GroupPartition> order =
-                    Comparator.comparingLong(row -> -row.lag().orElse(0L));
-            Map<TopicPartition, GroupPartition> rows = new LinkedHashMap<>();
-            Stream.concat(
-                            shown.stream().sorted(order),
-                            GroupPartition.of(first).stream().sorted(order))
-                    .forEachOrdered(row -> rows.putIfAbsent(row.name(), row));
-            boolean all = first.next().isStart() || (lag.complete() && lag.records() == 0);
-            return TimeLags.measure(client, cluster.image(), rows.values(), all);
-        });
-    }
-
     private CompletableFuture<Response> respond(
             GroupMembersResponse members, GroupPartitionsResponse page, GroupLag lag) {
         List<GroupPartition> rows = GroupPartition.of(page);
@@ -125,12 +107,33 @@ final class GroupView {
         Optional<String> next = more && !shown.isEmpty()
                 ? Optional.of(shown.get(shown.size() - 1).name()).map(last -> last.topic() + ":" + last.partition())
                 : Optional.empty();
-        return timeLags(page, shown, lag)
-                .thenApply(times ->
-                        Response.json(fields(members, shown, lag, times).with("next", next)));
+        CompletableFuture<GroupPartitionsResponse> firstPage = from.isStart()
+                ? CompletableFuture.completedFuture(page)
+                : new GroupOperations(client, group).partitions(PartitionCursor.START);
+        return firstPage.thenCompose(first -> {
+            Collection<GroupPartition> measured = inOrderOfInterest(shown, GroupPartition.of(first));
+            boolean all = first.next().isStart();
+            return TimeLags.measure(client, cluster.image(), measured, all || (lag.complete() && lag.records() == 0))
+                    .thenCombine(
+                            LagGaps.find(client, cluster.image(), measured, all),
+                            (times, gaps) -> Response.json(
+                                    fields(members, shown, lag, times, gaps).with("next", next)));
+        });
     }
 
-    private Fields fields(GroupMembersResponse members, List<GroupPartition> rows, GroupLag lag, TimeLags times) {
+    /** Returns the partitions of this response first, and then the group's others, by descending lag. */
+    private static Collection<GroupPartition> inOrderOfInterest(
+            List<GroupPartition> shown, List<GroupPartition> others) {
+        Comparator<GroupPartition> order =
+                Comparator.comparingLong(row -> -row.lag().orElse(0L));
+        Map<TopicPartition, GroupPartition> rows = new LinkedHashMap<>();
+        Stream.concat(shown.stream().sorted(order), others.stream().sorted(order))
+                .forEachOrdered(row -> rows.putIfAbsent(row.name(), row));
+        return rows.values();
+    }
+
+    private Fields fields(
+            GroupMembersResponse members, List<GroupPartition> rows, GroupLag lag, TimeLags times, LagGaps gaps) {
         Stream<Fields> memberRows = IntStream.range(0, members.members().size()).mapToObj(i -> {
             GroupMember member = members.members().get(i);
             return Fields.of("id", member.id())
@@ -147,9 +150,10 @@ final class GroupView {
                 .with("memberCount", members.group().members())
                 .with("members", memberRows)
                 .withAll(lagFields(lag))
+                .withAll(gaps.fields())
                 .withAll(times.maximum())
                 .with("history", history(members.lags()))
-                .with("partitions", rows.stream().map(row -> fields(row, times.of(row.name()))));
+                .with("partitions", rows.stream().map(row -> fields(row, times.of(row.name()), gaps.missed(row))));
     }
 
     /** Returns the id of the group's coordinator, or -1 if it has none. */
@@ -168,12 +172,13 @@ final class GroupView {
                 .with("lag", lags.lags().stream().map(lag -> lag == LagSeries.UNKNOWN ? null : lag));
     }
 
-    private static Fields fields(GroupPartition row, long lagMs) {
+    private static Fields fields(GroupPartition row, long lagMs, long missed) {
         return Fields.of("topic", row.name().topic())
                 .with("partition", row.name().partition())
                 .with("committed", row.committed())
                 .with("end", row.end())
                 .with("lag", row.lag())
+                .withIf(missed > 0, "missed", missed)
                 .withKnown("lagMs", lagMs)
                 .with("member", row.member().map(GroupMember::id));
     }

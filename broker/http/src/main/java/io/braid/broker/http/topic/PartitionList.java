@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** Lists the partitions of a topic in order, optionally only those with records. Used by one thread at a time. */
 final class PartitionList {
@@ -29,26 +31,31 @@ final class PartitionList {
     /** The limit for partitions that one page scans, even if all of them are empty. */
     private static final int MAX_SCANNED_PARTITIONS = 200_000;
 
+    private static final long UNKNOWN_SIZE = -1;
+
     private final Client client;
     private final ClusterImage image;
     private final TopicImage topic;
     private final Paging paging;
     private final boolean withRecords;
+    private final boolean seesSizes;
     private final Map<Integer, Long> sizes = new TreeMap<>();
     private final Map<Integer, Long> viewRecords = new HashMap<>();
     private int next;
 
-    private PartitionList(Call call, ClusterImage image, TopicImage topic) {
+    private PartitionList(Call call, ClusterImage image, TopicImage topic, boolean seesSizes) {
         this.client = call.client();
         this.image = image;
         this.topic = topic;
         this.paging = Paging.of(call.query());
         this.withRecords = call.query().flag("withRecords");
+        this.seesSizes = seesSizes;
         this.next = paging.firstNumber();
     }
 
     static CompletableFuture<Response> page(Cluster cluster, Call call) {
-        PartitionList list = new PartitionList(call, cluster.image(), cluster.topic(call));
+        boolean seesSizes = cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.DESCRIBE);
+        PartitionList list = new PartitionList(call, cluster.image(), cluster.topic(call), seesSizes);
         return list.scan(0).thenCompose(done -> list.respond());
     }
 
@@ -64,7 +71,7 @@ final class PartitionList {
         return stored(from, to).thenCompose(found -> {
             for (int partition = from; partition < to; partition++) {
                 long bytes = found.getOrDefault(partition, 0L);
-                if (!withRecords || bytes > 0 || viewRecords.getOrDefault(partition, 0L) > 0) {
+                if (!withRecords || bytes != 0 || viewRecords.getOrDefault(partition, 0L) > 0) {
                     if (sizes.size() == paging.limit()) {
                         next = partition;
                         break;
@@ -76,7 +83,7 @@ final class PartitionList {
         });
     }
 
-    /** Returns the sizes of non-empty partitions. Ignores brokers that deny the request or do not respond. */
+    /** Returns the sizes of non-empty partitions. Ignores brokers that do not respond. */
     private CompletableFuture<Map<Integer, Long>> stored(int from, int to) {
         Map<Integer, Long> found = new HashMap<>();
         if (topic.isView()) {
@@ -89,6 +96,11 @@ final class PartitionList {
                         return found;
                     });
         }
+        if (!seesSizes) {
+            return withRecords
+                    ? nonEmpty(IntStream.range(from, to).boxed().toList())
+                    : CompletableFuture.completedFuture(found);
+        }
         List<TopicPartition> partitions = IntStream.range(from, to)
                 .mapToObj(number -> new TopicPartition(topic.name(), number))
                 .toList();
@@ -99,6 +111,17 @@ final class PartitionList {
                     }
                     return found;
                 });
+    }
+
+    /** Compares offsets, for a caller who may not see sizes. Keeps a partition whose offsets are unknown. */
+    private CompletableFuture<Map<Integer, Long>> nonEmpty(List<Integer> partitions) {
+        RecordSource source = new RecordSource(client, topic);
+        return offsets(source, partitions, RecordSource.EARLIEST)
+                .thenCombine(
+                        offsets(source, partitions, RecordSource.LATEST),
+                        (starts, ends) -> partitions.stream()
+                                .filter(one -> starts.getOrDefault(one, 0L) < ends.getOrDefault(one, Long.MAX_VALUE))
+                                .collect(Collectors.toMap(one -> one, one -> UNKNOWN_SIZE)));
     }
 
     private CompletableFuture<Response> respond() {
@@ -142,6 +165,6 @@ final class PartitionList {
                 .withIf(start != null, "start", start)
                 .withIf(end != null, "end", end)
                 .withKnown("records", viewRecords.getOrDefault(partition, records))
-                .with("bytes", sizes.get(partition));
+                .withIf(seesSizes || topic.isView(), "bytes", sizes.get(partition));
     }
 }

@@ -16,6 +16,7 @@ import io.braid.protocol.page.TopicSum;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 
@@ -48,7 +49,7 @@ public final class TopicRoutes {
                         "internal",
                         "separator"),
                 Route.post("/v1/topics", changes::create),
-                Route.get("/v1/topics/{topic}", this::topic),
+                Route.get("/v1/topics/{topic}", this::topic, "optionalSettings"),
                 Route.patch("/v1/topics/{topic}", changes::alter, DryRun.PARAMETER),
                 Route.delete("/v1/topics/{topic}", changes::delete),
                 Route.delete(
@@ -81,7 +82,7 @@ public final class TopicRoutes {
         CompletableFuture<Optional<TopicSum>> stored = isLarge
                 ? CompletableFuture.completedFuture(cached.map(AgedSum::sum))
                 : StoredSums.ofTopic(call.client(), image, topic.name());
-        return Settings.of(call.client(), ConfigResource.Type.TOPIC, topic.name())
+        return settings(call, topic)
                 .thenCombine(
                         stored,
                         (settings, sum) ->
@@ -90,6 +91,17 @@ public final class TopicRoutes {
                         keyIndex(call, image, topic),
                         (fields, index) -> Response.json(fields.with("keyIndex", index)
                                 .withAll(call.client().unresponsiveBrokers())));
+    }
+
+    /** READ implies DESCRIBE, but not DESCRIBE_CONFIGS, so most readers of a topic may not see its settings. */
+    private CompletableFuture<Optional<List<DescribeConfigsResourceResult>>> settings(Call call, TopicImage topic) {
+        return call.query().flag("optionalSettings")
+                        && !cluster.authorizer()
+                                .quietly()
+                                .allowsOnTopic(call.caller(), AclOperation.DESCRIBE_CONFIGS, topic.name())
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : Settings.of(call.client(), ConfigResource.Type.TOPIC, topic.name())
+                        .thenApply(Optional::of);
     }
 
     private CompletableFuture<Optional<Fields>> keyIndex(Call call, ClusterImage image, TopicImage topic) {
@@ -104,7 +116,7 @@ public final class TopicRoutes {
     private static Fields fields(
             ClusterImage image,
             TopicImage topic,
-            List<DescribeConfigsResourceResult> settings,
+            Optional<List<DescribeConfigsResourceResult>> settings,
             Optional<TopicSum> stored) {
         Optional<TopicSum> shown = stored.filter(sum -> !topic.isView() && !topic.internal());
         return Fields.of("name", topic.name())
@@ -117,6 +129,6 @@ public final class TopicRoutes {
                 .withIf(topic.internal(), "internal", true)
                 .with("records", shown.map(TopicSum::records))
                 .with("bytes", shown.map(TopicSum::bytes))
-                .with("settings", settings.stream().map(Settings::fields));
+                .with("settings", settings.map(all -> all.stream().map(Settings::fields)));
     }
 }

@@ -74,6 +74,27 @@ class ErasureRoutesTest {
                 .containsExactlyInAnyOrder("typo", "t");
     }
 
+    @Test
+    void retryWithAnIdempotencyKeyReturnsTheFirstReceiptAndErasesNoLaterRecord() throws Exception {
+        String body = "{\"topic\": \"retried\", \"keys\": [\"ann\"]}";
+        String record = "{\"key\": \"ann\", \"value\": \"later\"}";
+        create("retried", Map.of());
+        String receipt = http.post(PATH, body, "Idempotency-Key", "a").header("Location");
+        http.post("/v1/topics/retried/records", record);
+
+        assertThat(http.post(PATH, body, "Idempotency-Key", "a").header("Location"))
+                .isEqualTo(receipt);
+
+        assertThat(http.get("/v1/topics/retried/records?from=earliest").text()).contains("later");
+        assertThat(http.post(PATH, body.replace("ann", "bob"), "Idempotency-Key", "a")
+                        .header("Location"))
+                .startsWith(PATH)
+                .isNotEqualTo(receipt);
+        assertThat(http.post(PATH, body, "Idempotency-Key", "b").header("Location"))
+                .startsWith(PATH)
+                .isNotEqualTo(receipt);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void previewNamesTheKeysWithoutARecordAndTheReceiptCountsTheRecords(boolean indexed) throws Exception {
