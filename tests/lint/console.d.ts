@@ -262,7 +262,8 @@ declare namespace Api {
     bytes?: number;
     totalsAgeMs?: number;
     keyIndex?: KeyIndex;
-    settings: Setting[];
+    /** Absent if the user may not see them. */
+    settings?: Setting[];
   }
 
   interface KeyIndex {
@@ -298,7 +299,7 @@ declare namespace Api {
     start?: number;
     end?: number;
     records?: number;
-    bytes: number;
+    bytes?: number;
   }
 
   interface PartitionPage extends Page {
@@ -397,8 +398,16 @@ declare namespace Api {
     openTransaction?: boolean;
   }
 
+  interface Lag {
+    lag?: number;
+    lagIsPartial?: boolean;
+    missed?: number;
+    hasCommits?: boolean;
+    uncommittedPartitions?: number;
+  }
+
   interface GroupPage extends Page {
-    groups: { id: string; type: string; state: string; members?: number; lag?: number; lagIsPartial?: boolean }[];
+    groups: ({ id: string; type: string; state: string; members?: number } & Lag)[];
   }
 
   interface Transaction {
@@ -464,18 +473,17 @@ declare namespace Api {
     committed?: number;
     end?: number;
     lag?: number;
+    missed?: number;
     lagMs?: number;
     member?: string;
   }
 
-  interface Group extends Page {
+  interface Group extends Page, Lag {
     id: string;
     state: string;
     assignor: string;
     coordinator: number;
     members: Member[];
-    lag: number;
-    lagIsPartial?: boolean;
     lagMs?: number;
     lagMsIsPartial?: boolean;
     memberCount: number;

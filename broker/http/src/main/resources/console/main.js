@@ -1,7 +1,8 @@
 /** The entry point: the layout shared by all pages, and the routing table. */
-import { a, component, div, header, img, main, nav, render, button, useLayoutEffect, useRef, useState } from './core/elements.js';
+import { a, component, div, header, img, main, p, render, button, useErrorBoundary, useLayoutEffect, useRef, useState } from './core/elements.js';
 import { link, useRoute } from './core/router.js';
 import { onReachabilityChange } from './core/api.js';
+import { AreaLinks, PageLinks } from './parts/navigation.js';
 import { Search } from './parts/search.js';
 import { Shortcuts } from './parts/shortcuts.js';
 import { Toasts } from './parts/toast.js';
@@ -25,25 +26,6 @@ import { ObjectStorage } from './pages/storage.js';
 import { Erasures, Receipt } from './pages/erasures.js';
 import { Configuration } from './pages/configuration.js';
 import { Empty } from './parts/states.js';
-
-/** @type {[title: string, parts: string[]][]} */
-const SECTIONS = [
-  ['Overview', []],
-  ['Topics', ['topics']],
-  ['Groups', ['groups']],
-  ['Queues', ['queues']],
-  ['MQTT', ['mqtt']],
-  ['Schemas', ['schemas']],
-  ['Transactions', ['transactions']],
-  ['Rules', ['rules']],
-  ['Mirrors', ['mirrors']],
-  ['Access', ['access']],
-  ['Shards', ['shards']],
-  ['Balancer', ['balancer']],
-  ['Storage', ['storage']],
-  ['Erasures', ['erasures']],
-  ['Configuration', ['configuration']],
-];
 
 /** @param {import('./core/router.js').Route} route */
 function page({ parts, query }) {
@@ -84,6 +66,13 @@ function page({ parts, query }) {
   }
 }
 
+/** An exception during rendering would otherwise stop all further updates, including navigation. */
+const Page = component((/** @type {{ route: import('./core/router.js').Route }} */ { route }) => {
+  const [error, reset] = useErrorBoundary((thrown) => reportError(thrown));
+  useLayoutEffect(() => () => error && reset(), [error, location.hash]);
+  return error ? Empty({ title: 'The console cannot show this page', children: p(`${error}. The command line and the HTTP API have the same data.`) }) : page(route);
+});
+
 /** One banner for the whole page, instead of an error in each component. */
 const OfflineBanner = component(() => {
   const [offline, setOffline] = useState(false);
@@ -113,10 +102,7 @@ const Layout = component(() => {
     header(
       { class: 'head' },
       a({ class: 'brand', href: link([]) }, img({ src: 'icon.svg', alt: '', width: 22, height: 22 }), 'Braid'),
-      nav(
-        { 'aria-label': 'Sections' },
-        SECTIONS.map(([title, parts]) => a({ href: link(parts), 'aria-current': route.parts[0] === parts[0] ? 'page' : undefined }, title)),
-      ),
+      AreaLinks(route.parts[0]),
       Search(),
       div(
         { class: 'tools' },
@@ -124,8 +110,9 @@ const Layout = component(() => {
         button({ type: 'button', class: 'quiet', 'aria-label': 'Keyboard shortcuts', title: 'Keyboard shortcuts (?)', onClick: () => setShortcutsOpen(true) }, '?'),
       ),
     ),
+    PageLinks(route.parts[0]),
     OfflineBanner(),
-    main({ ref: content, tabIndex: -1 }, page(route)),
+    main({ ref: content, tabIndex: -1 }, Page({ route })),
     Toasts(),
     Shortcuts({ open: shortcutsOpen, setOpen: setShortcutsOpen }),
   ];

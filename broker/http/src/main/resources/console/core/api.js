@@ -3,6 +3,7 @@ import { queryString } from './router.js';
 import { sentence } from './format.js';
 
 const TIMEOUT_MS = 50_000; // longer than the node's own timeout, whose error is more informative
+const GATEWAY_STATUSES = [502, 504]; // a proxy received no response
 
 /** A failed request or invalid input, with a message for the user. */
 export class Failure extends Error {
@@ -20,6 +21,9 @@ export class Failure extends Error {
     return this.status === 0 || this.status === 429 || this.status >= 500;
   }
 }
+
+/** A change whose response was lost, so that it may have taken effect. */
+export class UnknownOutcome extends Failure {}
 
 /**
  * Converts a caught value to a Failure. Unexpected errors are not retriable.
@@ -59,10 +63,10 @@ export const url = (parts, query = {}) => `v1/${parts.map(encodeURIComponent).jo
  * @template T
  * @param {'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} method
  * @param {string} path
- * @param {{ body?: object, headers?: Record<string, string>, signal?: AbortSignal }} options
+ * @param {{ body?: object, headers?: Record<string, string>, signal?: AbortSignal, readOnly?: boolean }} options `readOnly` marks a request that changes nothing
  * @returns {Promise<T>}
  */
-export async function call(method, path, { body, headers, signal } = {}) {
+export async function call(method, path, { body, headers, signal, readOnly = method === 'GET' } = {}) {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   let response;
   let text;
@@ -79,10 +83,13 @@ export async function call(method, path, { body, headers, signal } = {}) {
       throw new Failure('The request was canceled.');
     }
     setReachable(false);
-    throw new Failure('The node is not responding.');
+    throw noResponse(readOnly);
   }
   setReachable(true);
   const json = parseJson(text);
+  if (json === undefined && GATEWAY_STATUSES.includes(response.status)) {
+    throw noResponse(readOnly);
+  }
   if (!response.ok) {
     throw new Failure(sentence(json?.error?.message ?? json?.message ?? `The node responded with status ${response.status}.`), response.status);
   }
@@ -91,6 +98,10 @@ export async function call(method, path, { body, headers, signal } = {}) {
 
 /** @type {<T>(path: string, signal?: AbortSignal) => Promise<T>} */
 export const get = (path, signal) => call('GET', path, { signal });
+
+/** @param {boolean} readOnly */
+const noResponse = (readOnly) =>
+  readOnly ? new Failure('The node is not responding.') : new UnknownOutcome('No response arrived, so the change may have taken effect. Check that before you repeat it.');
 
 /** @param {string} text */
 function parseJson(text) {

@@ -3,7 +3,7 @@
  * names, keys and values need no escaping. The `Ui` and `Api` types are declared in tests/lint/console.d.ts.
  */
 const { h, render } = self.preact;
-export const { useEffect, useLayoutEffect, useMemo, useRef, useState } = self.preactHooks;
+export const { useEffect, useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } = self.preactHooks;
 export { render };
 
 /** @type {(value: unknown) => boolean} */

@@ -28,6 +28,12 @@ export const compact = (number) => (isNumber(number) ? compactFormat.format(numb
  */
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
+/**
+ * Formats a stored number of records. The node counts offsets, which erased and compacted records and transaction markers also have.
+ * @param {OptionalNumber} offsets
+ */
+export const recordCount = (offsets) => (offsets ? `at most ${count(offsets)}` : count(offsets));
+
 /** @param {OptionalNumber} number */
 export function bytes(number) {
   if (!isNumber(number)) {
@@ -83,13 +89,27 @@ export const clock = (ms) => {
 export const clockSeconds = (ms) => `${clock(ms)}:${twoDigits(new Date(ms).getSeconds())}`;
 
 /** @param {number} ms */
-export const clockMillis = (ms) => `${clockSeconds(ms)}.${String(new Date(ms).getMilliseconds()).padStart(3, '0')}`;
+const clockMillis = (ms) => `${clockSeconds(ms)}.${String(new Date(ms).getMilliseconds()).padStart(3, '0')}`;
+
+/**
+ * Returns whether a number is within the range of dates. A producer can send any 64-bit timestamp, such as one in nanoseconds.
+ * @param {number} ms
+ */
+export const isDate = (ms) => !Number.isNaN(new Date(ms).getTime());
+
+/** @param {number} ms a record's timestamp, which is -1 if it has none */
+export function dateAndTime(ms) {
+  if (ms === -1) {
+    return 'none';
+  }
+  return isDate(ms) ? `${day(ms)} ${clockMillis(ms)}` : `${ms.toExponential(2)} ms`;
+}
 
 /**
  * Formats a timestamp, omitting the date if it is today.
  * @param {number} ms
  */
-export const timestamp = (ms) => (day(ms) === day(Date.now()) ? clockMillis(ms) : `${day(ms)} ${clockMillis(ms)}`);
+export const timestamp = (ms) => (day(ms) === day(Date.now()) ? clockMillis(ms) : dateAndTime(ms));
 
 /**
  * Ends a message from the node with a period, and capitalizes it unless it starts with a key, field or other identifier. A single word that is

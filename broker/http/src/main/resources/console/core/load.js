@@ -53,7 +53,7 @@ export function useLoad(path, refreshMs = 0, body = undefined) {
     const load = async () => {
       try {
         /** @type {T} */
-        const data = await call(body ? 'POST' : 'GET', path, { body, signal: controller.signal });
+        const data = await call(body ? 'POST' : 'GET', path, { body, signal: controller.signal, readOnly: true });
         if (!controller.signal.aborted) {
           setState({ request, data });
           if (refreshMs > 0) {

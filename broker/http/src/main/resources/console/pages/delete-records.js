@@ -3,7 +3,7 @@ import { p, strong } from '../core/elements.js';
 import { callConfirmed } from '../parts/effect.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
-import { PositionFields, positionOf } from '../parts/position-fields.js';
+import { PositionFields, SelectedPosition, positionOf } from '../parts/position-fields.js';
 
 /** @param {{ topic: Api.Topic, onDeleted: () => void, onClose: () => void }} props */
 export const DeleteRecords = ({ topic, onDeleted, onClose }) =>
@@ -14,7 +14,8 @@ export const DeleteRecords = ({ topic, onDeleted, onClose }) =>
       onClose,
       onSubmit: async (fields) => {
         const query = { before: await positionOf(fields), partition: fields.partition };
-        if (await callConfirmed('DELETE', ['topics', topic.name, 'records'], { action: 'Delete records', subject: topic.name, query })) {
+        const details = SelectedPosition(fields.partition, query.before);
+        if (await callConfirmed('DELETE', ['topics', topic.name, 'records'], { action: 'Delete records', subject: topic.name, query, details })) {
           toast('The records were deleted.');
           onDeleted();
           onClose();

@@ -1,13 +1,16 @@
 /** The form that erases a topic, a prefix or keys after a preview. Keys never appear in the address, which the browser's history keeps. */
 import { component, input, label, option, p, pre, select, textarea, useState } from '../core/elements.js';
 import { link, replace } from '../core/router.js';
-import { call, url } from '../core/api.js';
+import { UnknownOutcome, call, url } from '../core/api.js';
 import { plural, sentence } from '../core/format.js';
+import { TopicsWithPrefix } from '../parts/affected.js';
 import { FormDialog } from '../parts/dialog.js';
 import { confirmed } from '../parts/effect.js';
 
 const SCOPES = [['keys', 'Keys of a topic'], ['file', 'Keys from a file'], ['topic', 'An entire topic'], ['prefix', 'All topics with a prefix']];
 const PREVIEW_KEYS = 5;
+const ATTEMPTS = 3;
+const RETRY_MS = 1000;
 const MAX_FILE_BYTES = 6 << 20; // leaves room for JSON's escapes in a request
 
 /**
@@ -31,6 +34,26 @@ async function readText(file) {
   return text;
 }
 
+/**
+ * Starts an erasure. If a response is lost, a repeated request with the same id returns the receipt of the first.
+ * @param {object} body
+ * @param {string} requestId
+ * @returns {Promise<Api.Erasure>}
+ */
+async function start(body, requestId) {
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+    try {
+      return await call('POST', url(['erasures']), { body, headers: { 'Idempotency-Key': requestId } });
+    } catch (error) {
+      if (!(error instanceof UnknownOutcome)) {
+        throw error;
+      }
+    }
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+  throw new UnknownOutcome('No response arrived, so the erasure may have started. Submit this form again to get its receipt. That starts no second erasure.');
+}
+
 /** @type {(title: string, name: string) => Ui.Node} */
 const Checkbox = (title, name) => label({ class: 'check' }, input({ type: 'checkbox', name }), title);
 
@@ -43,12 +66,13 @@ const KeyPreview = (keys) => [
 export const Erase = component((/** @type {{ topic?: string, onClose: () => void }} */ { topic, onClose }) => {
   const [scope, setScope] = useState('keys');
   const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
+  const [requestId] = useState(() => crypto.getRandomValues(new Uint32Array(4)).join('-'));
   const hasKeys = scope === 'keys' || scope === 'file';
   /** @param {Record<string, string>} fields */
   const onSubmit = async ({ target, text = '', column = '', exact, base64, tombstone, deadline }) => {
     const source = { text: scope === 'file' && file ? await readText(file) : text };
     /** @type {{ keys?: string[] }} */
-    const { keys } = hasKeys ? await call('POST', url(['erasure-keys'], { column: column.trim(), exact: Boolean(exact) }), { body: source }) : {};
+    const { keys } = hasKeys ? await call('POST', url(['erasure-keys'], { column: column.trim(), exact: Boolean(exact) }), { body: source, readOnly: true }) : {};
     if (keys?.length === 0) {
       throw new Error('There are no keys, so nothing was erased.');
     }
@@ -59,10 +83,15 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
       deadline: deadline.trim() || undefined,
     };
     /** @type {Api.Effect & { warnings: string[], matches?: string }} */
-    const effect = await call('POST', url(['erasures'], { dryRun: true }), { body });
-    if (await confirmed('Erase permanently', target, effect, [effect.warnings.map((warning) => p({ class: 'notice' }, sentence(warning))), effect.matches && p(effect.matches), keys && KeyPreview(keys)])) {
-      /** @type {Api.Erasure} */
-      const { erasure } = await call('POST', url(['erasures']), { body });
+    const effect = await call('POST', url(['erasures'], { dryRun: true }), { body, readOnly: true });
+    const details = [
+      effect.warnings.map((warning) => p({ class: 'notice' }, sentence(warning))),
+      effect.matches && p(effect.matches),
+      keys && KeyPreview(keys),
+      scope === 'prefix' && TopicsWithPrefix({ prefix: target.trim() }),
+    ];
+    if (await confirmed('Erase permanently', target, effect, details)) {
+      const { erasure } = await start(body, requestId);
       replace(link(['erasures', erasure]));
     }
   };

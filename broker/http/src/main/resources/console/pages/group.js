@@ -1,9 +1,10 @@
 /** One consumer group: its lag, members and stalled partitions. */
 import { a, button, component, div, h1, h2, li, p, section, span, strong, ul, useMemo } from '../core/elements.js';
-import { close, go, link, relink, replace } from '../core/router.js';
+import { close, currentQuery, go, link, relink, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
 import { count, duration, plural } from '../core/format.js';
 import { trackStalls } from '../core/stalls.js';
+import { AffectedTopics } from '../parts/affected.js';
 import { Chart } from '../parts/chart.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
@@ -37,6 +38,7 @@ const DeleteGroup = ({ group, onClose }) =>
     },
     p(strong({ class: 'name', dir: 'auto' }, group.id)),
     p('This deletes the committed offsets of the group, so consumers that reuse its id start as a new group. No records are deleted.'),
+    AffectedTopics(group.partitions.map(({ topic }) => topic), Boolean(group.next || currentQuery().after)),
   );
 
 /** @param {Api.GroupPartition} partition */
@@ -72,6 +74,10 @@ const Stalls = ({ group, stalledMs }) => {
     )
   );
 };
+
+/** @param {Api.Group} group */
+const Missed = ({ missed }) =>
+  Boolean(missed) && p({ class: 'notice' }, `The lag includes ${plural(missed, 'missed record')}, which retention or a deletion removed before the group committed them.`);
 
 /** @param {Api.Group['history']} history */
 const LagChart = ({ from, stepMs, lag }) =>
@@ -122,7 +128,7 @@ const Offsets = ({ group, stalledMs, after }) =>
               { title: 'Assigned to', kind: 'name wide', sort: (row) => clientOf(group, row), cell: (row) => span({ dir: 'auto', title: row.member }, clientOf(group, row) ?? '–') },
               { title: 'Current offset', kind: 'number', sort: ({ committed }) => committed, cell: ({ committed }) => count(committed) },
               { title: 'End offset', kind: 'number wide', sort: ({ end }) => end, cell: ({ end }) => count(end) },
-              { title: 'Lag', kind: 'number', sort: ({ lag }) => lag, cell: ({ lag }) => count(lag) },
+              { title: 'Lag', kind: 'number', sort: ({ lag }) => lag, cell: (row) => lagOf({ ...row, hasCommits: row.committed !== undefined }) },
               { title: 'Time lag', kind: 'number', sort: ({ lagMs }) => lagMs, cell: ({ lagMs }) => (lagMs ? span({ class: lagMs > HIGH_LAG_MS ? 'late' : '' }, duration(lagMs)) : '–') },
             ],
           }),
@@ -141,6 +147,7 @@ const Details = component((/** @type {{ group: Api.Group, after?: string }} */ {
       group.coordinator >= 0 && span({ class: 'fact' }, 'Coordinator ', strong(`broker ${group.coordinator}`)),
       group.assignor && span({ class: 'fact' }, 'Assignor ', strong(group.assignor)),
     ),
+    Missed(group),
     Stalls({ group, stalledMs }),
     LagChart(group.history),
     Members(group),

@@ -1,5 +1,5 @@
 /** The lists of consumer groups: all groups, and the consumers of one topic. */
-import { a, component, h1, p } from '../core/elements.js';
+import { a, component, h1, p, span } from '../core/elements.js';
 import { groupLink, link } from '../core/router.js';
 import { count } from '../core/format.js';
 import { ClientCommand } from '../parts/client-command.js';
@@ -17,8 +17,14 @@ const REBALANCE_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Assignin
  */
 export const stateOf = ({ state }) => (REBALANCE_STATES.includes(state) ? 'Rebalancing' : state);
 
-/** @param {{ lag?: number, lagIsPartial?: boolean }} group */
-export const lagOf = ({ lag, lagIsPartial }) => `${lagIsPartial ? 'at least ' : ''}${count(lag)}`;
+/**
+ * Without a committed offset, the position of a consumer is unknown.
+ * @param {Api.Lag} group
+ */
+export function lagOf({ lag, lagIsPartial, hasCommits, uncommittedPartitions, missed }) {
+  const total = hasCommits === false ? 'unknown: no commits' : `${lagIsPartial || uncommittedPartitions ? 'at least ' : ''}${count(lag)}`;
+  return [total, missed ? [' ', span({ class: 'late' }, `(${count(missed)} missed)`)] : undefined];
+}
 
 /** @type {(page: Api.GroupPage, lagTitle: string, empty: Ui.Child) => Ui.Child} */
 const GroupList = (page, lagTitle, empty) =>
@@ -49,7 +55,7 @@ const NoGroups = (prefix) =>
 
 export const Groups = component((/** @type {{ query: Ui.Query }} */ { query: { prefix = '', contains } }) => {
   /** @type {Loaded<Api.GroupPage>} */
-  const list = useList(['groups'], { prefix, contains, lag: true, recent: true }, REFRESH_MS);
+  const list = useList(['groups'], { prefix, contains, lag: true, gaps: true, recent: true }, REFRESH_MS);
   return [
     h1({ tabIndex: -1 }, 'Consumer groups'),
     FilterBar(FilterField('Group ID contains'), FilterField('Group ID prefix', 'prefix')),
@@ -59,7 +65,7 @@ export const Groups = component((/** @type {{ query: Ui.Query }} */ { query: { p
 
 export const TopicConsumers = component((/** @type {{ topic: Api.Topic }} */ { topic }) => {
   /** @type {Loaded<Api.GroupPage>} */
-  const list = useList(['topics', topic.name, 'groups'], { recent: true }, REFRESH_MS);
+  const list = useList(['topics', topic.name, 'groups'], { gaps: true, recent: true }, REFRESH_MS);
   const empty = Empty({ title: 'No consumer group reads this topic', children: p('A group appears here when it is assigned a partition or commits an offset.') });
   return loaded(list, (page) => GroupList(page, 'Lag in this topic', empty));
 });

@@ -34,7 +34,7 @@ const historyLink = ({ name }, key) => link(['topics', name, 'keys'], key && typ
  * Returns whether each key has one latest record. Otherwise, its records can be in several partitions.
  * @param {Api.Topic} topic
  */
-const ordersKeys = ({ partitions, settings }) => partitions === 1 || settings.some(({ key, value }) => key === 'key.partitioner' && Boolean(value) && value !== 'none');
+const ordersKeys = ({ partitions, settings = [] }) => partitions === 1 || settings.some(({ key, value }) => key === 'key.partitioner' && Boolean(value) && value !== 'none');
 
 const KeyList = component((/** @type {{ topic: Api.Topic, query: Ui.Query }} */ { topic, query: { prefix, after } }) => {
   const latest = ordersKeys(topic);

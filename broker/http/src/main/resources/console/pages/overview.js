@@ -119,12 +119,18 @@ const GettingStarted = () =>
     ],
   });
 
+const TenantStart = () =>
+  Empty({
+    title: 'The overview requires DESCRIBE permission on the cluster',
+    children: p('Continue with your ', a({ href: link(['topics']) }, 'topics'), ' or ', a({ href: link(['groups']) }, 'consumer groups'), '.'),
+  });
+
 export const Overview = component(() => {
   /** @type {Loaded<Api.Overview>} */
   const overview = useLoad(url(['overview']), REFRESH_MS);
   return [
     h1({ tabIndex: -1 }, 'Overview'),
-    loaded(overview, (data) => [
+    overview.failure?.status === 403 ? TenantStart() : loaded(overview, (data) => [
       Health({ issues: data.attention }),
       div(
         { class: 'figures' },

@@ -5,6 +5,7 @@ import { call, url } from '../core/api.js';
 import { fieldsOf } from '../core/form.js';
 import { bytes, count } from '../core/format.js';
 import { FormDialog } from '../parts/dialog.js';
+import { RecordCountHint } from '../parts/figures.js';
 import { FilterCheckbox, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Pager, Table } from '../parts/table.js';
@@ -78,7 +79,7 @@ export const Partitions = component((/** @type {{ topic: Api.Topic, query: Ui.Qu
               keyOf: ({ partition }) => partition,
               columns: [
                 { title: 'Partition', sort: ({ partition }) => partition, cell: ({ partition }) => a({ href: recordsLink(partition) }, partition) },
-                { title: 'Records', kind: 'number', sort: ({ records }) => records, cell: ({ records }) => count(records) },
+                { title: 'Records, at most', kind: 'number', sort: ({ records }) => records, cell: ({ records }) => count(records) },
                 { title: 'Start offset', kind: 'number wide', cell: ({ partition, start }) => a({ href: recordsLink(partition, start) }, count(start)) },
                 { title: 'End offset', kind: 'number', sort: ({ end }) => end, cell: ({ end }) => count(end) },
                 { title: 'Size', kind: 'number wide', sort: (row) => row.bytes, cell: (row) => bytes(row.bytes) },
@@ -88,6 +89,7 @@ export const Partitions = component((/** @type {{ topic: Api.Topic, query: Ui.Qu
               ],
             }),
             Pager({ next }),
+            RecordCountHint(),
           ),
     ),
   ];

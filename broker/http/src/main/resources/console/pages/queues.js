@@ -4,6 +4,7 @@ import { close, go, link, relink } from '../core/router.js';
 import { call, url } from '../core/api.js';
 import { count, duration, plural, sentence } from '../core/format.js';
 import { useLoad } from '../core/load.js';
+import { AffectedTopics } from '../parts/affected.js';
 import { ClientCommand } from '../parts/client-command.js';
 import { Confirmation } from '../parts/confirmation.js';
 import { EditableSettings } from '../parts/editable-settings.js';
@@ -168,11 +169,15 @@ const QueueSettings = component((/** @type {{ id: string, query: Ui.Query }} */ 
 });
 
 /** @type {(queue: Api.Queue, reload: () => void) => Ui.Child} */
-const Redrive = ({ group, deadLetters }, reload) =>
+const Redrive = ({ group, deadLetters, topics }, reload) =>
   Confirmation({
     action: 'Redrive',
     subject: group,
     effect: `The workers of this group will receive ${plural(deadLetters, 'dead-lettered record')} again, unless retention has deleted the originals. The dead-letter topic does not change.`,
+    details: AffectedTopics(
+      topics.filter((row) => row.deadLetters > 0).map(({ topic }) => topic),
+      topics.reduce((sum, row) => sum + row.deadLetters, 0) < deadLetters,
+    ),
     onClose: () => close(relink({ redrive: '' })),
     run: async () => {
       /** @type {{ records: number }} */

@@ -122,6 +122,7 @@ export const Quotas = component((/** @type {{ query: Ui.Query }} */ { query: { c
         action: 'Delete quotas',
         subject: entityOf(deleting),
         effect: 'Less specific quotas and defaults then apply, if there are any.',
+        details: Limits(deleting),
         run: async () => {
           const limits = Object.fromEntries(Object.keys(deleting.limits).map((key) => [key, null]));
           await call('PATCH', url(['quotas']), { body: { entity: deleting.entity, limits } });

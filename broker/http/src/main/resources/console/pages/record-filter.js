@@ -3,7 +3,7 @@ import { button, component, details, form, input, label, option, select, summary
 import { go, link } from '../core/router.js';
 import { fieldsOf } from '../core/form.js';
 import { toFailure } from '../core/api.js';
-import { clockMillis, day } from '../core/format.js';
+import { dateAndTime, isDate } from '../core/format.js';
 import { ErrorMessage } from '../parts/states.js';
 import { parseTime, TimeField } from '../parts/time-field.js';
 
@@ -16,40 +16,49 @@ const KEY_FORMATS = [['', 'Text'], ['integer', 'Integer'], ['float', 'Float']];
 function parseFrom(from = '') {
   if (from.startsWith('time:')) {
     const text = from.slice('time:'.length);
-    return ['time', /^\d{12,}$/.test(text) ? `${day(Number(text))} ${clockMillis(Number(text))}` : text];
+    return ['time', /^\d{12,}$/.test(text) && isDate(Number(text)) ? dateAndTime(Number(text)) : text];
   }
   return /^\d+$/.test(from) ? ['offset', from] : [from === 'earliest' ? from : '', ''];
 }
 
-export const RecordFilter = component((/** @type {{ topic: Api.Topic, query: Ui.Query }} */ { topic, query }) => {
+/** `onRepeat` runs if the user applies the filter that the address already has. */
+export const RecordFilter = component((/** @type {{ topic: Api.Topic, query: Ui.Query, onRepeat: () => void }} */ { topic, query, onRepeat }) => {
   const [initialMode, initialText] = parseFrom(query.from);
   const [mode, setMode] = useState(initialMode);
   const [text, setText] = useState(initialText);
   const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
-  /** @param {Event & { currentTarget: HTMLFormElement }} event */
-  const onSubmit = async (event) => {
-    event.preventDefault();
-    const { time, ...fields } = fieldsOf(event.currentTarget);
+  /** @type {(element: HTMLFormElement, start: string) => Promise<void>} */
+  const apply = async (element, start) => {
+    const { time, ...fields } = fieldsOf(element);
     setFailure(undefined);
     try {
-      const from = mode === 'time' ? `time:${await parseTime(time)}` : mode === 'offset' ? text : mode;
+      const from = start === 'time' ? `time:${await parseTime(time)}` : start === 'offset' ? text : start;
+      const before = location.hash;
       go(link(['topics', topic.name], { ...fields, from }));
+      if (location.hash === before) {
+        onRepeat();
+      }
     } catch (error) {
       setFailure(toFailure(error));
     }
   };
-  /** @param {string} selected */
-  const selectMode = (selected) => {
+  /** @param {Event & { currentTarget: HTMLFormElement }} event */
+  const onSubmit = (event) => {
+    event.preventDefault();
+    apply(event.currentTarget, mode);
+  };
+  /** @param {HTMLSelectElement} field */
+  const selectMode = ({ value: selected, form: element }) => {
     setMode(selected);
     setText('');
-    if (selected === '' || selected === 'earliest') {
-      go(link(['topics', topic.name], { ...query, from: selected }));
+    if (element && (selected === '' || selected === 'earliest')) {
+      apply(element, selected);
     }
   };
   const filters = [query.partition, query.key, query.value, query.header, query.where].filter(Boolean).length;
   return form(
     { class: 'bar filter', role: 'search', onSubmit },
-    label('Start from', select({ value: mode, onChange: (event) => selectMode(event.currentTarget.value) }, START_MODES.map(([value, name]) => option({ value }, name)))),
+    label('Start from', select({ value: mode, onChange: (event) => selectMode(event.currentTarget) }, START_MODES.map(([value, name]) => option({ value }, name)))),
     mode === 'time' && TimeField({ initial: text }),
     mode === 'offset' && label('Offset', input({ value: text, type: 'number', min: 0, required: true, onInput: (event) => setText(event.currentTarget.value) })),
     details(

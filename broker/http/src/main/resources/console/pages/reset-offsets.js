@@ -5,7 +5,7 @@ import { plural } from '../core/format.js';
 import { callConfirmed } from '../parts/effect.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
-import { PositionFields, positionOf } from '../parts/position-fields.js';
+import { PositionFields, SelectedPosition, positionOf } from '../parts/position-fields.js';
 
 const ENDS = [['earliest', 'Earliest: consume all records again'], ['latest', 'Latest: skip all unconsumed records']];
 
@@ -16,7 +16,8 @@ export function ResetOffsets({ group, reload, onClose }) {
   const reset = async (fields) => {
     const topic = fields.topic.trim();
     const body = { to: await positionOf(fields), topic, partition: optionalNumber(fields.partition) };
-    if (await callConfirmed('POST', ['groups', group.id, 'offsets'], { action: 'Reset offsets', subject: `${group.id} in ${topic}`, body })) {
+    const details = SelectedPosition(fields.partition, body.to);
+    if (await callConfirmed('POST', ['groups', group.id, 'offsets'], { action: 'Reset offsets', subject: `${group.id} in ${topic}`, body, details })) {
       toast(`The offsets of ${group.id} in ${topic} were reset.`);
       reload();
       onClose();

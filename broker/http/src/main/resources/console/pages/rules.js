@@ -1,7 +1,9 @@
 /** The prefix rules, with a form that creates and changes them. */
 import { a, button, component, div, h1, input, label, p, span, strong, textarea, useState } from '../core/elements.js';
 import { link } from '../core/router.js';
+import { Failure, toFailure } from '../core/api.js';
 import { withUnit } from '../core/units.js';
+import { SettingChanges, TopicsWithPrefix } from '../parts/affected.js';
 import { callConfirmed } from '../parts/effect.js';
 import { FormDialog } from '../parts/dialog.js';
 import { FilterBar, FilterField, List, RowButton, useList } from '../parts/list.js';
@@ -11,23 +13,30 @@ import { toast } from '../parts/toast.js';
 
 /** @import { Loaded } from '../core/load.js' */
 
+/** @param {Api.Rule | undefined} rule */
+const removalOf = (rule) => Object.fromEntries(Object.keys(rule?.settings ?? {}).map((key) => [key, null]));
+
 /**
- * `rule` is undefined for a new rule.
+ * `rule` is undefined for a new rule, whose prefix must not have one.
  * @param {{ rule?: Api.Rule, reload: () => void, onClose: () => void }} props
  */
 function SetRule({ rule, reload, onClose }) {
-  const current = Object.entries(rule?.settings ?? {});
   /** @param {Record<string, string>} fields */
   const save = async (fields) => {
     const name = rule?.name ?? `${fields.prefix.trim().replace(/\*$/, '')}*`;
-    const settings = { ...Object.fromEntries(current.map(([key]) => [key, null])), ...parseSettings(fields.settings) };
-    if (await callConfirmed('PATCH', ['rules', name], { action: 'Save rule', subject: name, body: { settings } })) {
+    const settings = { ...removalOf(rule), ...parseSettings(fields.settings) };
+    const details = [SettingChanges(rule?.settings ?? {}, settings), TopicsWithPrefix({ prefix: name.slice(0, -1) })];
+    const headers = rule ? undefined : { 'If-None-Match': '*' };
+    const saved = await callConfirmed('PATCH', ['rules', name], { action: 'Save rule', subject: name, body: { settings }, headers, details }).catch((error) => {
+      throw toFailure(error).status === 412 ? new Failure(`The rule ${name} already exists. Edit it in the list.`, 412) : error;
+    });
+    if (saved) {
       toast(`The rule ${name} was saved.`);
       reload();
       onClose();
     }
   };
-  const lines = current.map(([key, value]) => `${key}=${value}`).join('\n');
+  const lines = Object.entries(rule?.settings ?? {}).map(([key, value]) => `${key}=${value}`).join('\n');
   return FormDialog(
     { title: rule ? `Rule ${rule.name}` : 'Create rule', label: 'Save', onSubmit: save, onClose },
     !rule && label('Topic name prefix', input({ name: 'prefix', required: true, placeholder: 'devices.', spellcheck: false, autocomplete: 'off' })),
@@ -44,9 +53,11 @@ export const Rules = component((/** @type {{ query: Ui.Query }} */ { query: { co
   /** @type {Loaded<Api.RulePage>} */
   const list = useList(['rules'], { contains });
   const [editing, setEditing] = useState(/** @type {{ rule?: Api.Rule } | undefined} */ (undefined));
-  /** @param {string} name */
-  const remove = async (name) => {
-    if (await callConfirmed('DELETE', ['rules', name], { action: 'Delete rule', subject: name })) {
+  /** @param {Api.Rule} rule */
+  const remove = async (rule) => {
+    const { name, prefix, settings } = rule;
+    const details = [SettingChanges(settings, removalOf(rule)), TopicsWithPrefix({ prefix })];
+    if (await callConfirmed('DELETE', ['rules', name], { action: 'Delete rule', subject: name, details })) {
       toast(`The rule ${name} was deleted.`);
       list.reload();
     }
@@ -72,7 +83,7 @@ export const Rules = component((/** @type {{ query: Ui.Query }} */ { query: { co
             kind: 'number',
             cell: (rule) => [
               RowButton('Edit', rule.name, () => setEditing({ rule })),
-              RowButton('Delete', rule.name, () => remove(rule.name).catch((failure) => toast(failure.message))),
+              RowButton('Delete', rule.name, () => remove(rule).catch((failure) => toast(failure.message))),
             ],
           },
         ],

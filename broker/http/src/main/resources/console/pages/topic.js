@@ -2,13 +2,13 @@
 import { a, button, component, div, h1, nav, p, span, strong, useEffect, useState } from '../core/elements.js';
 import { close, go, link, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
-import { bytes, count, duration, plural } from '../core/format.js';
+import { bytes, count, duration, plural, recordCount } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { withUnit } from '../core/units.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
 import { CopyButton, loaded } from '../parts/states.js';
-import { fact } from '../parts/figures.js';
+import { RECORD_COUNT_HINT, fact } from '../parts/figures.js';
 import { SchemaFact, useTopicSchemas } from '../parts/topic-schemas.js';
 import { Acls } from './acls.js';
 import { DeleteRecords } from './delete-records.js';
@@ -50,13 +50,13 @@ const DeleteTopic = ({ topic, onClose }) =>
     p(strong({ class: 'name' }, topic.name)),
     p(
       topic.view === undefined
-        ? `This permanently deletes ${plural(topic.partitions, 'partition')} with ${topic.records === undefined || topic.totalsAgeMs !== undefined ? 'all records' : `${plural(topic.records, 'record')} (${bytes(topic.bytes)})`}, and the offsets that consumer groups have committed for the topic.`
+        ? `This permanently deletes ${plural(topic.partitions, 'partition')} with ${topic.records === undefined || topic.totalsAgeMs !== undefined ? 'all records' : `${topic.records > 0 ? 'at most ' : ''}${plural(topic.records, 'record')} (${bytes(topic.bytes)})`}, and the offsets that consumer groups have committed for the topic.`
         : 'This topic is a view and stores no records. Its source topics are not affected.',
     ),
   );
 
 /** @param {Api.Topic} topic */
-function Retention({ settings }) {
+function Retention({ settings = [] }) {
   /** @param {string} key */
   const valueOf = (key) => settings.find((setting) => setting.key === key)?.value ?? '';
   const policy = valueOf('cleanup.policy');
@@ -75,7 +75,7 @@ const Facts = (topic, schemas) =>
     topic.view !== undefined && fact('View of', topic.view ? `${topic.view}*` : 'all topics'),
     fact('Partitions', count(topic.partitions)),
     fact('Replication factor', count(topic.replicationFactor)),
-    topic.records !== undefined && fact('Records', count(topic.records)),
+    topic.records !== undefined && fact('Records', span({ title: RECORD_COUNT_HINT }, recordCount(topic.records))),
     topic.bytes !== undefined && fact('Size', bytes(topic.bytes)),
     topic.totalsAgeMs !== undefined && fact('Counted', `${duration(topic.totalsAgeMs)} ago`),
     topic.view === undefined && Retention(topic),
@@ -89,7 +89,7 @@ export const Topic = component((/** @type {{ name: string, tab?: string, query: 
   const parts = ['topics', name, ...(tab === undefined ? [] : [tab])];
   const onClose = () => close(link(parts, state));
   /** @type {Loaded<Api.Topic>} */
-  const topic = useLoad(url(['topics', name]), REFRESH_MS);
+  const topic = useLoad(url(['topics', name], { optionalSettings: true }), REFRESH_MS);
   const schemas = useTopicSchemas(name);
   const [deletions, setDeletions] = useState(0); // renders the tab again after records were deleted
   // The confirmation states the number of records, which must be current.

@@ -3,6 +3,7 @@ import { a, button, component, div, h1, label, nav, option, p, select, span } fr
 import { go, link, relink, replace } from '../core/router.js';
 import { bytes, count, duration } from '../core/format.js';
 import { ProduceCommand } from '../parts/client-command.js';
+import { RecordCountHint } from '../parts/figures.js';
 import { FilterBar, FilterCheckbox, FilterField, List, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
 import { CreateTopic } from './create-topic.js';
@@ -74,7 +75,7 @@ export const Topics = component((/** @type {{ query: Ui.Query }} */ { query: { p
     { title: 'Name', kind: 'name', sort: nameOf, cell: (entry) => [EntryLink({ entry, separator, parent }), Tag(entry)] },
     rows.some(({ name }) => name === undefined) && { title: 'Topics', kind: 'number wide', sort: ({ topics }) => topics, cell: (entry) => (entry.name === undefined ? count(entry.topics) : '') },
     { title: 'Partitions', kind: namesOnly ? 'number' : 'number wide', sort: ({ partitions }) => partitions, cell: ({ partitions }) => count(partitions) },
-    !namesOnly && { title: 'Records', kind: 'number', sort: stored('records'), cell: (entry) => count(stored('records')(entry)) },
+    !namesOnly && { title: 'Records, at most', kind: 'number', sort: stored('records'), cell: (entry) => count(stored('records')(entry)) },
     !namesOnly && { title: 'Size', kind: 'number', sort: stored('bytes'), cell: (entry) => bytes(stored('bytes')(entry)) },
   ];
   return [
@@ -101,6 +102,7 @@ export const Topics = component((/** @type {{ query: Ui.Query }} */ { query: { p
       !namesOnly && rows.some(({ records }) => records === undefined) && p({ class: 'hint' }, 'The node is still adding up the totals of large prefixes and topics.'),
       totalsAgeMs > 0 && p({ class: 'hint' }, `The totals of large prefixes and topics are up to ${duration(totalsAgeMs)} old.`),
       List({ page, noun: 'topic', empty: NoTopics({ prefix }), label: 'Topics', columns: columns.filter((column) => column !== false), rows, keyOf: nameOf }),
+      !namesOnly && rows.length > 0 && RecordCountHint(),
     ]),
     create && CreateTopic({ prefix, onClose: () => replace(relink({ create: '' })) }),
   ];

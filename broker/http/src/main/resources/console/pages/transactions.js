@@ -5,6 +5,7 @@ import { call, url } from '../core/api.js';
 import { count, duration } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { ranges } from '../core/ranges.js';
+import { AffectedTopics } from '../parts/affected.js';
 import { Confirmation } from '../parts/confirmation.js';
 import { FilterBar, FilterCheckbox, FilterField, Incomplete, List, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
@@ -96,6 +97,7 @@ export const Transaction = component((/** @type {{ id: string }} */ { id }) => {
         action: 'Abort transaction',
         subject: id,
         effect: "This discards the transaction's records and fences its producer, which fails and must be restarted.",
+        details: AffectedTopics(transaction.data?.topics.map(({ name }) => name) ?? []),
         run: abort,
         onClose: () => setAborting(false),
       }),

@@ -8,10 +8,11 @@ import { toast } from './toast.js';
  * @param {string} props.action the label of the button, such as "Delete user"
  * @param {string} props.subject
  * @param {string} props.effect
+ * @param {Ui.Child} [props.details] names what the request affects
  * @param {() => Promise<string>} props.run sends the request, and returns the message to show
  * @param {() => void} props.onClose
  */
-export const Confirmation = ({ action, subject, effect, run, onClose }) =>
+export const Confirmation = ({ action, subject, effect, details, run, onClose }) =>
   FormDialog(
     {
       title: `${action}?`,
@@ -25,4 +26,5 @@ export const Confirmation = ({ action, subject, effect, run, onClose }) =>
     },
     p(strong({ class: 'name', dir: 'auto' }, subject)),
     p(effect),
+    details,
   );

@@ -11,6 +11,7 @@ import { ErrorMessage } from './states.js';
 export const Dialog = component((/** @type {DialogProps} */ { title, actions, onClose, kind = 'panel', children }) => {
   /** @type {Ui.Ref<HTMLDialogElement>} */
   const ref = useRef(null);
+  const edited = useRef(false);
   useLayoutEffect(() => {
     const element = /** @type {HTMLDialogElement} */ (ref.current);
     element.showModal();
@@ -32,7 +33,11 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
           onClose();
         }
       },
-      onMouseDown: (event) => event.target === ref.current && onClose(),
+      onInput: () => {
+        edited.current = true;
+      },
+      // A click outside is easily accidental, for example as the second half of the double click that opened the dialog.
+      onMouseDown: (event) => event.target === ref.current && event.detail < 2 && !edited.current && onClose(),
     },
     div(
       { class: 'frame' },
@@ -56,13 +61,27 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
  * @property {Ui.Child} [children]
  */
 
+/**
+ * A response can arrive between the two clicks of a double click, so a disabled button does not prevent a second request.
+ * @param {MouseEvent} event
+ */
+const ignoreSecondClick = (event) => event.detail > 1 && event.preventDefault();
+
+/** @param {KeyboardEvent} event */
+const ignoreHeldEnter = (event) => event.repeat && event.key === 'Enter' && !(event.target instanceof HTMLTextAreaElement) && event.preventDefault();
+
 /** A form or a confirmation. */
 export const FormDialog = component((/** @type {FormDialogProps} */ { title, label, danger, waiting, onSubmit, onClose, children }) => {
   const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
   const [busy, setBusy] = useState(false);
+  const sending = useRef(false); // changes before the button is disabled
   /** @param {Event & { currentTarget: HTMLFormElement }} event */
   const submit = async (event) => {
     event.preventDefault();
+    if (sending.current) {
+      return;
+    }
+    sending.current = true;
     setBusy(true);
     setFailure(undefined);
     try {
@@ -70,17 +89,18 @@ export const FormDialog = component((/** @type {FormDialogProps} */ { title, lab
     } catch (error) {
       setFailure(toFailure(error));
     }
+    sending.current = false;
     setBusy(false);
   };
   return Dialog(
     { title, onClose, kind: 'modal' },
     form(
-      { onSubmit: submit },
+      { onSubmit: submit, onKeyDown: ignoreHeldEnter },
       children,
       failure && ErrorMessage({ failure }),
       footer(
         button({ type: 'button', onClick: onClose }, 'Cancel'),
-        button({ type: 'submit', class: danger ? 'danger' : 'primary', disabled: busy || waiting }, busy ? 'Working…' : label),
+        button({ type: 'submit', class: danger ? 'danger' : 'primary', disabled: busy || waiting, onClick: ignoreSecondClick }, busy ? 'Working…' : label),
       ),
     ),
   );

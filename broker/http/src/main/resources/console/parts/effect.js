@@ -27,14 +27,15 @@ export const confirmed = (action, subject, { text }, details) =>
  * Sends a request after a dry run. Returns false if the user rejects its effect.
  * @param {'POST' | 'PATCH' | 'DELETE'} method a deletion requires confirmation even if it affects no records
  * @param {string[]} parts
- * @param {{ action: string, subject: string, query?: Ui.Params, body?: object }} options `action` is the label of the button that confirms
+ * @param {{ action: string, subject: string, query?: Ui.Params, body?: object, headers?: Record<string, string>, details?: Ui.Child }} options
+ *   `action` is the label of the button that confirms, and `details` describe what it affects
  */
-export async function callConfirmed(method, parts, { action, subject, query, body }) {
+export async function callConfirmed(method, parts, { action, subject, query, body, headers, details }) {
   /** @type {Api.Effect} */
-  const effect = await call(method, url(parts, { ...query, dryRun: true }), { body });
-  if ((effect.destructive || method === 'DELETE') && !(await confirmed(action, subject, effect))) {
+  const effect = await call(method, url(parts, { ...query, dryRun: true }), { body, headers, readOnly: true });
+  if ((effect.destructive || method === 'DELETE') && !(await confirmed(action, subject, effect, details))) {
     return false;
   }
-  await call(method, url(parts, query), { body });
+  await call(method, url(parts, query), { body, headers });
   return true;
 }

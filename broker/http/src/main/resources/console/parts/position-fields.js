@@ -1,5 +1,5 @@
 /** The form fields that select a position in one or all partitions of a topic. */
-import { component, input, label, option, select, useState } from '../core/elements.js';
+import { component, input, label, option, p, select, useState } from '../core/elements.js';
 import { parseTime, TimeField } from './time-field.js';
 
 /** `ends` are the choices that need no further input, as the API's value and a title. The first is the default. */
@@ -19,3 +19,11 @@ export const PositionFields = component((/** @type {{ title: string, ends: strin
  * @param {Record<string, string>} fields
  */
 export const positionOf = async ({ mode, time, offset }) => (mode === 'time' ? `time:${new Date(await parseTime(time)).toISOString()}` : (offset ?? mode));
+
+/**
+ * Repeats the selection in a confirmation.
+ * @param {string} partition empty for all
+ * @param {string} position in the API's syntax
+ */
+export const SelectedPosition = (partition, position) =>
+  p(`Position: ${position.replace(/^time:/, '').replace(/^\d+$/, 'offset $&')}, in ${partition ? `partition ${partition}` : 'all partitions'}`);

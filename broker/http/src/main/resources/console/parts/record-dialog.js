@@ -1,7 +1,7 @@
 /** A side panel that shows one complete record. */
 import { button, component, dd, div, dl, dt, h3, pre, section, span, table, tbody, td, th, tr, useState } from '../core/elements.js';
 import { url } from '../core/api.js';
-import { bytes, clockMillis, count, day } from '../core/format.js';
+import { bytes, count, dateAndTime } from '../core/format.js';
 import { indentJson } from '../core/json.js';
 import { useLoad } from '../core/load.js';
 import { preview } from './record-table.js';
@@ -104,7 +104,7 @@ export const RecordDialog = component((/** @type {{ topic: string, position: str
     { title: `Partition ${partition}, offset ${offset}`, onClose, actions: CopyButton({ text: () => location.href, label: 'Copy link' }) },
     loaded(record, ({ timestamp, key, value, headers, size, decodedKey, decodedValue, displayKey, displayValue }) => [
       dl(
-        div(dt('Timestamp'), dd(`${day(timestamp)} ${clockMillis(timestamp)}`)),
+        div(dt('Timestamp'), dd(dateAndTime(timestamp))),
         div(dt('Size'), dd(bytes(size))),
         div(dt('Key'), dd(Key(displayKey ?? decodedKey?.content?.slice(0, MAX_DECODED_KEY_CHARS) ?? key))),
       ),

@@ -2,7 +2,7 @@
 import { a, span, table, tbody, td, th, thead, time, tr } from '../core/elements.js';
 import { go } from '../core/router.js';
 import { url } from '../core/api.js';
-import { bytes, day, timestamp } from '../core/format.js';
+import { bytes, day, isDate, timestamp } from '../core/format.js';
 
 const MAX_PREVIEW_CHARS = 400;
 const MAX_VALUE_BYTES = 1 << 20; // the API's limit
@@ -34,7 +34,7 @@ export function preview(content, size) {
  * Returns whether the broker sets the source headers. Otherwise they are the producer's, and may be forged.
  * @param {Api.Topic} topic
  */
-const namesSources = ({ view, settings }) => view !== undefined && !settings.some(({ key, value }) => key === 'view.records' && value === 'as-stored');
+const namesSources = ({ view, settings }) => view !== undefined && settings !== undefined && !settings.some(({ key, value }) => key === 'view.records' && value === 'as-stored');
 
 /**
  * Returns the source topic of a record in a view.
@@ -87,7 +87,7 @@ export const RecordTable = ({ records, hrefOf, topic }) =>
         const position = `${record.partition}:${record.offset}`;
         return tr(
           { key: position, onClick: openOnClick(href) },
-          td({ class: 'time' }, time({ dateTime: new Date(record.timestamp).toISOString() }, timestamp(record.timestamp))),
+          td({ class: 'time' }, time({ dateTime: isDate(record.timestamp) ? new Date(record.timestamp).toISOString() : undefined }, timestamp(record.timestamp))),
           th({ scope: 'row', class: 'position' }, a({ href, title: 'partition:offset' }, position)),
           namesSources(topic) && td({ class: 'key' }, sourceTopic(record)),
           td({ class: 'key' }, record.displayKey ? preview(record.displayKey) : previewDecoded(record.decodedKey, preview(record.key))),

@@ -1,5 +1,6 @@
 /** Loading, error and empty states, and copyable text. */
 import { button, component, div, h2, p, pre, span, useEffect, useState } from '../core/elements.js';
+import { UnknownOutcome } from '../core/api.js';
 import { toast } from './toast.js';
 
 /** @import { Failure } from '../core/api.js' */
@@ -19,7 +20,7 @@ const Loading = component(() => {
 /** @param {{ failure: Failure, retry?: () => void }} props */
 export const ErrorMessage = ({ failure, retry }) =>
   div(
-    { class: 'error-message', role: 'alert' },
+    { class: failure instanceof UnknownOutcome ? 'notice' : 'error-message', role: 'alert' },
     span(failure.message, failure.retriable && retry ? ' Retrying…' : ''),
     retry && button({ type: 'button', onClick: retry }, 'Retry'),
   );
@@ -33,7 +34,8 @@ export const ErrorMessage = ({ failure, retry }) =>
  */
 export function loaded({ data, failure, reload }, view) {
   if (data !== undefined) {
-    return view(data);
+    // The banner for the entire page covers a node that does not respond.
+    return [failure?.status ? p({ class: 'notice', role: 'status' }, `This page is outdated. ${failure.message}`) : undefined, view(data)];
   }
   return failure ? ErrorMessage({ failure, retry: reload }) : Loading();
 }

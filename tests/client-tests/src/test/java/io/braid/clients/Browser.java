@@ -167,6 +167,41 @@ final class Browser implements AutoCloseable {
                 """, name);
     }
 
+    /**
+     * Sends both clicks of a double click to the position of a control.
+     *
+     * @param between runs between the clicks
+     */
+    void doubleClick(String name, Runnable between) {
+        await("the control " + name, """
+                window.clicked = findReachable('a, button', (element) => textOf(element) === arguments[0])?.getBoundingClientRect();
+                return Boolean(window.clicked);
+                """, name);
+        List<?> point = (List<?>) run("return [clicked.x + clicked.width / 2, clicked.y + clicked.height / 2]");
+        clickAt(point.get(0), point.get(1), 1);
+        between.run();
+        clickAt(point.get(0), point.get(1), 2);
+    }
+
+    /** Clicks the backdrop of an open dialog. */
+    void clickOutsideDialog() {
+        await("a dialog", "return Boolean(document.querySelector('dialog[open]'))");
+        clickAt(2, 400, 1);
+    }
+
+    private void clickAt(Object x, Object y, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", count));
+        }
+    }
+
+    /** Waits until the first form field whose label starts with the given text has a value. */
+    void awaitValue(String label, String value) {
+        await("\"" + value + "\" in " + label, "return findField(arguments[0])?.value === arguments[1]", label, value);
+    }
+
     /** Types into the first form field whose label starts with the given text, replacing its content. */
     void type(String label, CharSequence... keys) {
         await(

@@ -5,21 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.braid.broker.schema.MockRegistry;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -33,35 +28,25 @@ import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
-/** Drives the console of a node in a real browser. Skipped if no browser is installed. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("release")
-class ConsoleTest {
+/** Checks each page of the console, and its main task. */
+class ConsoleTest extends ConsoleFixture {
     private static final String MARKUP = "<img src=x onerror=\"window.marked=1\"><b>bold</b>";
     private static final String LONG_NAME = "long." + "n".repeat(244);
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private Path data;
     private MockRegistry registry;
-    private BraidServer server;
-    private Browser browser;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are not installed");
         data = folder;
         registry = new MockRegistry();
         server = startServer("127.0.0.1:0");
-        browser = Browser.open();
         browser.setTimeZone("Asia/Kolkata"); // differs from the node's
         write("shop.orders", "customer-1", "{\"total\": 9007199254740993123}");
         write("shop.payments", "customer-1", "paid");
@@ -99,43 +84,11 @@ class ConsoleTest {
                 "1000");
     }
 
-    @BeforeEach
-    void connect() {
-        browser.connect(server.adminAddress());
-        browser.resize(1280);
-    }
-
     @AfterAll
     void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (server != null) {
-            server.close();
-        }
         if (registry != null) {
             registry.close();
         }
-    }
-
-    private Properties client() {
-        Properties p = new Properties();
-        p.put("bootstrap.servers", server.bootstrap());
-        return p;
-    }
-
-    private void write(String topic, String key, String... values) {
-        try (var producer = new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
-            for (String value : values) {
-                var unused = producer.send(new ProducerRecord<>(topic, key, value));
-            }
-        }
-    }
-
-    /** Creates a group whose offsets are at the start of a topic. Also works for the first group of a new node. */
-    private void createGroup(String group, String topic) throws Exception {
-        String path = "groups/" + URLEncoder.encode(group, UTF_8).replace("+", "%20") + "/offsets";
-        send("POST", path, "{'to': 'earliest', 'topic': '" + topic + "'}");
     }
 
     /** Creates a queue with one dead letter and one stuck key, which is markup. */
@@ -158,39 +111,6 @@ class ConsoleTest {
                     queue + "/" + outcome,
                     received.replaceAll("(?s).*\"receipt\":(\"[^\"]+\").*", "{'receipts': [$1]}"));
         }
-    }
-
-    private String send(String method, String path, String json) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.adminAddress() + "/v1/" + path)
-                        .normalize())
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
-                .build();
-        // After a start, the node responds with 503 until its coordinators have loaded.
-        HttpResponse<String> response = await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> HTTP.send(request, HttpResponse.BodyHandlers.ofString()), one -> one.statusCode() != 503);
-        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
-        return response.body();
-    }
-
-    /** Leaves a transaction open, as a producer that crashes does. */
-    private void openTransaction(String id, String topic) throws Exception {
-        Properties settings = client();
-        settings.put("transactional.id", id);
-        settings.put("transaction.timeout.ms", "900000");
-        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-        try {
-            producer.initTransactions();
-            producer.beginTransaction();
-            producer.send(new ProducerRecord<>(topic, "open")).get();
-        } finally {
-            producer.close(Duration.ZERO);
-        }
-    }
-
-    private void awaitRows(String... firstCells) {
-        browser.awaitTexts("tbody th", firstCells);
     }
 
     @ParameterizedTest
@@ -243,6 +163,27 @@ class ConsoleTest {
     }
 
     @Test
+    void headerHasOneLineAndLeadsToEveryPage() {
+        browser.go("");
+        browser.resize(900);
+        browser.await(
+                "a header of one line",
+                "return innerWidth === 900 && document.querySelector('.head').offsetHeight < 60");
+        Map.of(
+                        "Data", List.of("Topics", "Schemas", "Rules", "Erasures"),
+                        "Clients", List.of("Groups", "Queues", "MQTT", "Transactions"),
+                        "Cluster", List.of("Shards", "Balancer", "Storage", "Mirrors", "Configuration"))
+                .forEach((area, pages) -> {
+                    browser.click(area);
+                    for (String page : pages) {
+                        browser.click(page);
+                        browser.awaitAddress(page.toLowerCase(Locale.ROOT));
+                        browser.awaitTexts(":is(.head, .pages) [aria-current]", area, page);
+                    }
+                });
+    }
+
+    @Test
     void queueShowsItsStuckKeyAndRedrivesItsDeadLetter() throws Exception {
         createQueue("redriven", "tasks");
         browser.go("groups");
@@ -251,6 +192,7 @@ class ConsoleTest {
         browser.awaitTexts("main :is(img, b)");
 
         browser.click("Redrive dead letters");
+        browser.awaitText("Topics: tasks");
         browser.click("Redrive");
 
         browser.awaitText("Redrove 1 record.");
@@ -449,7 +391,7 @@ class ConsoleTest {
         browser.awaitText("Found 1 record in");
 
         browser.click("Delete topic");
-        browser.awaitText("deletes 3 partitions with 1 record");
+        browser.awaitText("deletes 3 partitions with at most 1 record");
         browser.click("Delete topic");
         browser.awaitAddress("topics");
         browser.type("Topic name contains", "made.here");
@@ -958,15 +900,6 @@ class ConsoleTest {
 
         browser.type("Where", "total > 100", Keys.ENTER);
         browser.awaitText("a record has no field total");
-    }
-
-    private void checkLayout(String name) throws Exception {
-        for (int width : new int[] {360, 1280}) {
-            browser.resize(width);
-            browser.awaitFitting(width);
-            browser.screenshot(name + " " + width);
-        }
-        assertThat(browser.unnamedControls()).isEmpty();
     }
 
     @Test
