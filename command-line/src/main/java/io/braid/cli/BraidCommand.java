@@ -128,7 +128,7 @@ final class BraidCommand {
         }
     }
 
-    private static CommandLine commandLine(Console console, NodeLauncher launcher, String... arguments) {
+    static CommandLine commandLine(Console console, NodeLauncher launcher, String... arguments) {
         Preloading preloading = Preloading.start();
         CommandLine line = new CommandLine(new BraidCommand());
         Map<String, Object> commands = subcommands(launcher);

@@ -12,7 +12,7 @@ public final class GeneratedPage {
     private GeneratedPage() {}
 
     public static void check(String name, String text) throws IOException {
-        Path page = Path.of("../..", "docs", name);
+        Path page = Path.of(Files.isDirectory(Path.of("../docs")) ? ".." : "../..", "docs", name);
         if (Boolean.getBoolean("braid.docs.update")) {
             Files.createDirectories(page.getParent());
             Files.writeString(page, text);

@@ -93,7 +93,7 @@ public final class MemoryKeys {
             "70",
             "The combined memory limit for metadata, coordinator state, fetch sessions and the state cache. Each"
                     + " individual limit shrinks to the memory that the others leave free, but not below a tenth of"
-                    + " its configured value. The cache shrinks first. Unless you set this key, the limit is also at most 56% of the heap minus 24 MiB, which leaves a margin for garbage collection.");
+                    + " its configured value. The cache shrinks first. Unless you set this key, the limit is 56% of the heap minus 24 MiB, which leaves a margin for garbage collection.");
 
     private MemoryKeys() {}
 

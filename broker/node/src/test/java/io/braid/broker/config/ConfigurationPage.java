@@ -15,6 +15,12 @@ final class ConfigurationPage {
                  mvn -pl broker/node -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.docs.update=true -->
 
             This page lists the configuration keys of nodes, topics, prefix rules, groups and client metrics subscriptions.
+            Every key has a default, and most clusters set only a few.
+            """;
+
+    private static final String SOURCES = """
+
+            ## Sources and precedence
 
             A node reads its configuration from the following sources. Each source overrides the ones above it.
 
@@ -54,18 +60,94 @@ final class ConfigurationPage {
             The value 9223372036854775807 means "no limit".
             """;
 
+    /** Rows of a key and its purpose. */
+    private static final String COMMON_NODE_KEYS = """
+            node.id | The node's unique id
+            process.roles | Whether the node is a broker, a controller or both
+            log.dirs | The directories for data, one per disk
+            listeners | The addresses for Kafka clients
+            advertised.listeners | The addresses that clients use, if they differ, as behind NAT or in a container
+            admin.listener | The address of the console, the HTTP API and the metrics
+            stream.listener | The address of the [HTTP API for applications](../guides/live-streams.md)
+            mqtt.listener | The address for [MQTT devices](../guides/mqtt.md)
+            controller.quorum.voters | The controllers of a [cluster](../guides/deploy.md#on-machines)
+            controller.listener | The address at which other nodes reach this controller
+            raft.listener | The address at which controllers replicate the metadata
+            inter.broker.listener | The address at which brokers replicate records
+            broker.rack | The rack or zone, so that replicas are in different ones
+            auto.create.topics.enable | Whether the first use of a topic creates it
+            num.partitions | The partition count of a new topic
+            default.replication.factor | The number of copies of a new topic
+            min.insync.replicas | The number of copies that a write with `acks=all` needs
+            flush | Whether a write with `acks=all` [waits for the disk](../concepts/guarantees.md#durability)
+            log.retention.ms | How long topics keep records, unless they set `retention.ms`
+            message.max.bytes | The size of the largest batch of records
+            remote.storage.url | The object store for [tiering](../guides/tiering.md) and [backups](../guides/backup.md)
+            ssl.keystore.location | The key and certificate for [TLS](../guides/security.md#tls-for-clients)
+            sasl.enabled.mechanisms | How clients [authenticate](../guides/security.md#authentication)
+            authorizer.class.name | Whether the node enforces [ACLs](../guides/access.md#acls)
+            super.users | The users who need no ACLs
+            cluster.tls.key.file | The key for [TLS among nodes](../guides/security.md#tls-among-nodes)
+            """;
+
+    private static final String COMMON_TOPIC_KEYS = """
+            retention.ms | How long the topic [keeps records](../concepts/retention.md)
+            retention.bytes | How much data each partition keeps
+            cleanup.policy | Whether the topic deletes old records, or keeps the latest of each key
+            key.index | Whether clients can [read by key](../concepts/entities.md#keys)
+            key.partitioner | The function that [assigns keys to partitions](../concepts/entities.md#partitioners)
+            remote.storage.enable | Whether old records [move to the object store](../guides/tiering.md#topic-settings)
+            """;
+
+    /** The effective defaults of keys whose declared default does not apply while they are not set. */
+    private static final Map<String, String> DERIVED_DEFAULTS = Map.of(
+            "state.max.heap.percent", "56% of the heap, minus 24 MiB",
+            "queued.max.request.bytes", "An eighth of the direct memory, up to `%s`",
+            "num.recovery.threads.per.data.dir", "One per core",
+            "default.replication.factor", "One per broker, up to `%s`",
+            "min.insync.replicas", "`%s`, or `2` with three or more replicas",
+            "log.rewrite.max.dead.age.ms", "60% of `log.erase.deadline.ms`",
+            "remote.storage.erase.deadline.ms", "from `log.erase.deadline.ms`");
+
     private final StringBuilder page = new StringBuilder(HEAD);
 
     private ConfigurationPage() {}
 
     static String text() {
         ConfigurationPage page = new ConfigurationPage();
+        page.common(
+                "Common node keys",
+                "Set these in the file of `braid start --config`, or with `--set`. `braid secure` [creates the settings for security](../guides/security.md).",
+                NodeKeys.TABLE,
+                COMMON_NODE_KEYS);
+        page.common(
+                "Common topic keys",
+                "Set these with `--config` in `braid topics create` or `braid topics alter`.",
+                TopicKeys.TABLE,
+                COMMON_TOPIC_KEYS);
+        page.page.append(SOURCES);
         page.table("Node configuration", NodeKeys.TABLE, true);
         page.table("Topic configuration", TopicKeys.TABLE, false);
         page.table("Prefix rule configuration", RuleKeys.OWN, false);
         page.table("Group configuration", GroupKeys.TABLE, false);
         page.table("Client metrics configuration", ClientMetricsConfigs.TABLE, false);
         return page.page.toString();
+    }
+
+    private void common(String title, String text, ConfigTable table, String rows) {
+        page.append("\n## %s\n\n%s\n\n| Key | Default | Purpose |\n|---|---|---|\n".formatted(title, text));
+        rows.lines().map(row -> row.split(" \\| ", 2)).forEach(cells -> {
+            ConfigKey<?> key = table.find(cells[0]).orElseThrow();
+            page.append("| `%s` | %s | %s |\n".formatted(key.name(), defaultOf(key), cells[1]));
+        });
+    }
+
+    private static String defaultOf(ConfigKey<?> key) {
+        return key.brokerKey()
+                .map(broker -> "from `" + broker + "`")
+                .orElse(DERIVED_DEFAULTS
+                        .getOrDefault(key.name(), key.defaultText().isEmpty() ? "" : "`%s`")
+                        .replace("%s", key.defaultText()));
     }
 
     private void table(String title, ConfigTable table, boolean when) {
@@ -89,9 +171,7 @@ final class ConfigurationPage {
     private void row(ConfigKey<?> key, boolean when) {
         List<String> cells = new ArrayList<>();
         cells.add("`" + key.name() + "`");
-        cells.add(key.brokerKey()
-                .map(broker -> "from `" + broker + "`")
-                .orElse(key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`"));
+        cells.add(defaultOf(key));
         cells.add(key.type().unit());
         if (when) {
             cells.add(key.change() == ConfigKey.Change.AT_START ? "static" : "dynamic");
