@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Runs every command and program of Getting started in an unpacked archive: getting_started.py DIRECTORY
+"""Follows Getting started and the cluster on one machine in an unpacked archive, and compares the output: getting_started.py DIRECTORY
 
-Only the ports differ from the page: they start at FIRST_PORT (default 10900), so that a developer's own node is not affected.
-Requires a JDK, curl, kcat, and confluent-kafka for PYTHON (default /usr/bin/python3).
+Only the ports differ from the pages: they start at FIRST_PORT (default 10900), so that a developer's own node is not affected.
+Requires a JDK, curl, and confluent-kafka for PYTHON (default /usr/bin/python3).
 """
 import contextlib
 import os
@@ -16,28 +16,12 @@ import time
 FIRST_PORT = int(os.environ.get("FIRST_PORT", "10900"))
 PORTS = {9092: FIRST_PORT, 9644: FIRST_PORT + 1} | {19000 + offset: FIRST_PORT + offset for offset in range(10, 40)}
 TIMEOUT_SECONDS = 300
-# Each result must appear in the output of a step that matches its pattern.
-RESULTS = {"consume greetings": "hello", "consume all-devices": "21.3", "kcat .* -C": "hello from kcat", "Example.java": "greetings-",
-           "consume parcels": "packed\ndelivered", "curl .*/keys/17": '"value":"delivered"', "example.py": "hello", "groups describe": "greetings"}
-JAVA = """import java.util.*;
-import org.apache.kafka.clients.producer.*;
-import org.apache.kafka.common.serialization.*;
-class Example { public static void main(String[] args) throws Exception { %s } }"""
 
 
-def commands(page):
-    """Yields the page's shell commands. Writes each program to a file, and yields the command that runs it."""
-    page = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda port: str(PORTS.get(int(port[0]), port[0])), page.replace("\\\n", ""))
-    for language, block, line in re.findall(r"^```(\w*)\n(.*?)^```|^    ([^\n]+)", page, re.MULTILINE | re.DOTALL):
-        if language == "java":
-            pathlib.Path("Example.java").write_text(JAVA % block)
-            yield "java -cp 'lib/*' Example.java"
-        elif language == "python":
-            pathlib.Path("example.py").write_text(block)
-            yield '"${PYTHON:-/usr/bin/python3}" example.py'
-        elif line or language in ("sh", "bash"):
-            yield from (line or block).splitlines()
-    yield from re.findall(r"`(bin/braid groups describe \w+)`", page)
+def blocks(page):
+    """Returns the language and content of each fenced block."""
+    page = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda port: str(PORTS.get(int(port[0]), port[0])), page)
+    return re.findall(r"^```(\w+)\n(.*?)\n```", page, re.MULTILINE | re.DOTALL)
 
 
 def kill(process):
@@ -68,16 +52,20 @@ def run(command, log, cleanup):
 
 def main():
     os.chdir(sys.argv[1])
-    os.environ.update(BRAID_BOOTSTRAP=f"127.0.0.1:{FIRST_PORT}", BASE=str(FIRST_PORT), BRAID_HEAP="256m", BRAID_CDS="off")
+    os.environ.update(BRAID_BOOTSTRAP=f"127.0.0.1:{FIRST_PORT}", BASE=str(FIRST_PORT), BRAID_HEAP="256m", BRAID_CDS="off", BRAID_TABLES="on")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    page = pathlib.Path("docs/getting-started.md").read_text("utf-8")
+    cluster = re.search(r"## On one machine.*?\n## ", pathlib.Path("docs/guides/deploy.md").read_text("utf-8"), re.DOTALL)[0]
+    steps = blocks(pathlib.Path("docs/getting-started.md").read_text("utf-8") + cluster)
+    output = ""
     with contextlib.ExitStack() as cleanup:
-        steps = [(command, run(command, pathlib.Path(f"step-{i}.log"), cleanup)) for i, command in enumerate(commands(page))]
-    for pattern, result in RESULTS.items():
-        outputs = [output for command, output in steps if re.search(pattern, command)]
-        if not any(result in output for output in outputs):
-            sys.exit(f"FAIL getting started: no step that matches `{pattern}` printed '{result}': {outputs}")
-    print(f"ok: the archive runs all {len(steps)} steps of Getting started")
+        for i, (language, block) in enumerate(steps):
+            if language == "text":
+                if not re.search("^" + re.escape(block).replace(re.escape("..."), ".*") + "$", output, re.MULTILINE):
+                    sys.exit(f"FAIL getting started: expected\n{block}\nbut the command printed\n{output}")
+            else:
+                command = block if language == "sh" else f"\"${{PYTHON:-/usr/bin/python3}}\" - << 'END'\n{block}\nEND"
+                output = run(command, pathlib.Path(f"step-{i}.log"), cleanup)
+    print(f"ok: the archive follows all {len(steps)} blocks of Getting started")
 
 
 if __name__ == "__main__":

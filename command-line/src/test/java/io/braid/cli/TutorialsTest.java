@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Follows each page of docs/tutorials, and the README's first example, against a live node. It saves each {@code java}
+ * Follows Getting started, each page of docs/tutorials, and the README's first example, against a live node. It saves each {@code java}
  * block, runs each {@code sh} block in bash, and compares each {@code text} block with the last standard output, where
  * {@code ...} matches any text. It saves a {@code python} block if the sentence before it names a file, and otherwise
  * runs it. Only the addresses, the launchers and the library paths differ from the page.
@@ -40,6 +40,8 @@ class TutorialsTest {
 
     @TempDir
     Path directory;
+
+    private String tables = "off";
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
@@ -68,6 +70,14 @@ class TutorialsTest {
     void readmeExamplePrintsTheDocumentedOutput() throws Exception {
         String readme = Files.readString(Path.of("../README.md"));
         follow(readme.substring(readme.indexOf("```"), readme.indexOf("\n## ")));
+    }
+
+    /** The shared node stands for the page's first command. Lists are tables, because a reader types the commands. */
+    @Test
+    void gettingStartedPrintsTheDocumentedOutput() throws Exception {
+        String page = Files.readString(Path.of("../docs/getting-started.md"));
+        tables = "on";
+        follow(page.replace("bin/braid start\n", "echo '" + node.node().readyLine(0) + "'\n"));
     }
 
     private void follow(String page) throws IOException, InterruptedException {
@@ -144,6 +154,7 @@ class TutorialsTest {
         environment.put(
                 "PYTHONPATH", Path.of("../clients/python/src").toAbsolutePath().toString());
         environment.put("CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("BRAID_TABLES", tables);
         environment.put("BRAID_BOOTSTRAP", node.bootstrap());
         Process shell = builder.start();
         try {
