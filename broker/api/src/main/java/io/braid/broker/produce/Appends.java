@@ -358,6 +358,10 @@ public final class Appends {
             for (TopicProduce topic : topics) {
                 for (PartitionProduce p : topic.partitions()) {
                     p.check(options, nowMs);
+                    if (p.hasOwner() && router.schemas().isPresent()) { // a dead letter keeps its headers
+                        OwnerHeader.problem(call.caller(), validated, topic.name())
+                                .ifPresent(problem -> p.reject(Errors.INVALID_RECORD, problem));
+                    }
                     if (p.isMisplaced()) {
                         warnOfMisplacedKey(call, p);
                     }

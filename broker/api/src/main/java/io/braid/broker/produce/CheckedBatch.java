@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param batch the batch to append, either a slice of the request or a re-encoded copy; null after an error
  * @param logAppendTimeMs the timestamp that the broker set, or -1
  * @param keys null unless the rules required reading the keys
+ * @param hasOwner whether a record has the {@link OwnerHeader}
  */
 record CheckedBatch(
         Errors error,
@@ -20,7 +21,8 @@ record CheckedBatch(
         List<BadRecord> badRecords,
         ByteBuffer batch,
         long logAppendTimeMs,
-        KeyScan keys) {
+        KeyScan keys,
+        boolean hasOwner) {
     /**
      * An invalid record.
      *
@@ -34,10 +36,16 @@ record CheckedBatch(
     }
 
     static CheckedBatch rejected(Errors error, String message, List<BadRecord> badRecords) {
-        return new CheckedBatch(error, message, badRecords, null, -1, null);
+        return new CheckedBatch(error, message, badRecords, null, -1, null, false);
     }
 
-    static CheckedBatch accepted(ByteBuffer batch, long logAppendTimeMs, KeyScan keys) {
-        return new CheckedBatch(Errors.NONE, null, List.of(), batch, logAppendTimeMs, keys);
+    static CheckedBatch accepted(ByteBuffer batch, long logAppendTimeMs, RecordScan records) {
+        return new CheckedBatch(
+                Errors.NONE, null, List.of(), batch, logAppendTimeMs, records.keys(), records.hasOwner());
+    }
+
+    /** Accepts a batch that the broker has built. */
+    static CheckedBatch accepted(ByteBuffer batch) {
+        return new CheckedBatch(Errors.NONE, null, List.of(), batch, -1, null, false);
     }
 }

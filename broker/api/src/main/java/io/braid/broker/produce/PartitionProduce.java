@@ -167,7 +167,7 @@ final class PartitionProduce extends ResolvedPartition {
             } else if (isVoid() && (dependsOnKeys() || BatchHeader.isTransactional(records, records.position()))) {
                 reject(Errors.INVALID_RECORD, "a void id cannot be part of a transaction or depend on a key");
             } else if (isVoid()) {
-                checked = CheckedBatch.accepted(withoutRecords(), -1, null);
+                checked = CheckedBatch.accepted(withoutRecords());
             }
         } else if (BatchHeader.isTransactional(records, records.position())
                 || (change.has(StreamChange.NO_MESSAGES) && dependsOnKeys())) {
@@ -178,8 +178,7 @@ final class PartitionProduce extends ResolvedPartition {
                     "topic " + topic.name() + " cannot be closed, because it was created without "
                             + StreamSettings.CONTENT_TYPE);
         } else if (change.has(StreamChange.NO_MESSAGES)) {
-            checked = CheckedBatch.accepted(
-                    change.isQuery() ? withoutRecords() : change.marker(wallMs.getAsLong()), -1, null);
+            checked = CheckedBatch.accepted(change.isQuery() ? withoutRecords() : change.marker(wallMs.getAsLong()));
         }
     }
 
@@ -507,6 +506,11 @@ final class PartitionProduce extends ResolvedPartition {
     /** Returns the records that caused the rejection, if it is due to individual records. */
     List<CheckedBatch.BadRecord> badRecords() {
         return badRecords;
+    }
+
+    /** Returns whether the batch is valid, and has the {@link OwnerHeader}. */
+    boolean hasOwner() {
+        return append != null && checked.hasOwner();
     }
 
     /** Returns whether the batch was rejected because it has a key of another partition. */

@@ -32,7 +32,7 @@ final class RecordRules {
         }
         if (records.keys() != null && records.keys().problem() != null) {
             return new CheckedBatch(
-                    Errors.INVALID_RECORD, records.keys().problem(), List.of(), null, -1, records.keys());
+                    Errors.INVALID_RECORD, records.keys().problem(), List.of(), null, -1, records.keys(), false);
         }
         if (!isAllowed(records, rules, nowMs)) {
             return reject(batch, rules, nowMs);
@@ -69,13 +69,13 @@ final class RecordRules {
         int at = batch.position();
         if (rules.logAppendTime()) {
             correctHeader(batch, at, BatchHeader.LOG_APPEND_TIME_FLAG, nowMs);
-            return CheckedBatch.accepted(batch, nowMs, records.keys());
+            return CheckedBatch.accepted(batch, nowMs, records);
         }
         if (BatchHeader.isLogAppendTime(batch, at)) {
             return CheckedBatch.rejected(Errors.INVALID_TIMESTAMP, "only the broker sets the LogAppendTime attribute");
         }
         correctHeader(batch, at, 0, records.maxTimestamp());
-        return CheckedBatch.accepted(batch, -1, records.keys());
+        return CheckedBatch.accepted(batch, -1, records);
     }
 
     /**

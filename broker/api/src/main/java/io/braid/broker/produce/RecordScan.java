@@ -36,6 +36,7 @@ final class RecordScan {
     private boolean allKeyed = true;
     private boolean offsetsInOrder = true;
     private boolean hasDelays;
+    private boolean hasOwner;
 
     private RecordScan(ByteBuffer batch, BatchRules rules) {
         baseTimestamp = BatchHeader.baseTimestamp(batch, batch.position());
@@ -121,7 +122,12 @@ final class RecordScan {
         return hasDelays;
     }
 
+    boolean hasOwner() {
+        return hasOwner;
+    }
+
     void addHeaderName(ByteBuffer in, int at, int length) {
+        hasOwner |= OwnerHeader.isName(in, at, length);
         hasDelays |= DelayHeader.isName(in, at, length);
     }
 

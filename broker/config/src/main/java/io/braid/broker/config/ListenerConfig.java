@@ -24,7 +24,7 @@ public final class ListenerConfig {
     static final String STREAM = "STREAM";
 
     /** The name of {@code mqtt.listener} in per-listener keys. */
-    static final String MQTT = "MQTT";
+    static final String MQTT = MqttTopicNames.LISTENER;
 
     private final ConfigValues values;
     private final Listener listener;

@@ -2,13 +2,19 @@ package io.braid.broker.config;
 
 import java.util.Optional;
 
-/** The names of the topics in which brokers keep the state of MQTT. */
+/** The names of the topics in which brokers keep the state of MQTT, and the other names that modules share. */
 public final class MqttTopicNames {
     public static final String STATE_PREFIX = "__mqtt_";
     public static final String SESSIONS = STATE_PREFIX + "sessions";
 
     /** Starts the name of each share group that serves a shared subscription. */
     public static final String GROUP_PREFIX = "mqtt:";
+
+    /** The name of {@code mqtt.listener} in per-listener keys, and in the requests of its clients. */
+    public static final String LISTENER = "MQTT";
+
+    /** The header with a message's authenticated publisher. */
+    public static final String OWNER_HEADER = "mqtt.owner";
 
     private static final String RETAINED = STATE_PREFIX + "retained.";
 
