@@ -1,5 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.WillKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
@@ -72,6 +74,12 @@ public final class ErasureIndex {
         final Map<Integer, Long> endOffsets = new ConcurrentHashMap<>();
 
         volatile boolean hasLetters;
+        volatile boolean hasWills;
+
+        /** Returns the key whose erasure covers a record. */
+        byte[] subject(byte[] key) {
+            return hasWills ? WillKeys.nameOf(key) : key;
+        }
     }
 
     /** Sets the source of the metadata. Call this before the shards serve reads. */
@@ -125,6 +133,7 @@ public final class ErasureIndex {
             if (topic.kind() == ErasureTarget.Kind.DEAD_LETTERS) {
                 target.hasLetters = true;
             }
+            target.hasWills = MqttTopicNames.sourceOfRetained(topic.name()).isPresent();
         }
     }
 
@@ -136,9 +145,10 @@ public final class ErasureIndex {
     /** Returns the offset below which all of a key's records in a client's partition are erased, or 0. */
     public long erasedBelow(Uuid topicId, int partition, byte[] key) {
         Tables current = tables();
-        return !current.byTopic.containsKey(topicId)
+        Target topic = current.byTopic.get(topicId);
+        return topic == null
                 ? 0
-                : candidates(current, key, Map.of()).stream()
+                : candidates(current, topic.subject(key), Map.of()).stream()
                         .flatMap(erasure -> erasure.target(topicId).stream())
                         .filter(target -> target.kind() == ErasureTarget.Kind.KEYS)
                         .mapToLong(target -> target.endOffset(partition))
@@ -246,7 +256,7 @@ public final class ErasureIndex {
                     .map(partition -> new ErasedRecords.InPartition(
                             partition == FORGOTTEN ? Long.MAX_VALUE : target.endOffsets.getOrDefault(partition, 0L),
                             record -> {
-                                byte[] key = field(record, MAX_KEY_BYTES);
+                                byte[] key = target.subject(field(record, MAX_KEY_BYTES));
                                 Map<String, String> headers = target.hasLetters ? letterHeaders(record) : Map.of();
                                 List<Erasure> candidates = candidates(current, key, headers);
                                 candidates.removeIf(

@@ -1,5 +1,6 @@
 package io.braid.broker.archive.erasure;
 
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.controller.ErasureDecisions;
@@ -30,7 +31,8 @@ record Boundaries(ErasureNode node) {
     /** Returns the partitions that can have the keys, or all partitions if there are no keys. */
     static List<Partition> partitions(TopicImage topic, List<byte[]> keys) {
         KeyPlacement placement = topic.keyPlacement();
-        IntStream numbers = !keys.isEmpty() && placement.hasHomes() && placement.isHomeComplete()
+        boolean hasWills = MqttTopicNames.sourceOfRetained(topic.name()).isPresent();
+        IntStream numbers = !keys.isEmpty() && placement.hasHomes() && placement.isHomeComplete() && !hasWills
                 ? keys.stream().mapToInt(placement::home).distinct()
                 : IntStream.range(0, topic.partitionCount());
         return numbers.mapToObj(number -> new Partition(topic.id(), number)).toList();
