@@ -250,7 +250,7 @@ final class ClientListeners implements Component {
         if (mqtt.isPresent()) {
             mqtt.get()
                     .open(
-                            mqtt.get().services(records, writing.writer(), reader, requests),
+                            mqtt.get().services(records, writing.writer(), reader, requests, data.stored()),
                             security.mqtt(),
                             passwords,
                             data.quotas());

@@ -16,6 +16,7 @@ import io.braid.broker.mqtt.MqttServer;
 import io.braid.broker.mqtt.MqttServices;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.topic.TopicCreator;
 import io.braid.broker.topic.TopicDefaults;
@@ -53,7 +54,12 @@ final class MqttListener implements AutoCloseable {
         this.tokens = new ListenerTokens(node, listener);
     }
 
-    MqttServices services(DataService data, SharedWriter writer, SharedReader reader, InternalRequests requests) {
+    MqttServices services(
+            DataService data,
+            SharedWriter writer,
+            SharedReader reader,
+            InternalRequests requests,
+            StoredLimits storage) {
         return new MqttServices(
                 node.id(),
                 node.metadata(),
@@ -64,6 +70,7 @@ final class MqttListener implements AutoCloseable {
                 reader,
                 requests,
                 new Topics(node),
+                storage,
                 node.clients()
                         .messages()
                         .part(MqttKeys.MEMORY_PERCENT.name(), node.memory().bytes(MemoryShare.MQTT_CLIENTS)),

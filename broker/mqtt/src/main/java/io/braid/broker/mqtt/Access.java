@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.Identity;
 import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.token.TokenScope;
@@ -36,7 +37,7 @@ record Access(
         Optional<TokenScope> scope,
         Optional<HolderQuotas.Holder> quota) {
 
-    static final String LISTENER = "MQTT";
+    static final String LISTENER = MqttTopicNames.LISTENER;
 
     /** The client id for quotas. A common one lets the appends of all devices share batches. */
     static final String CLIENT_ID = "mqtt";

@@ -131,7 +131,7 @@ final class Backlog {
                     hub.countLosses(page);
                     List<Message> messages = new ArrayList<>();
                     for (Record record : page.records()) {
-                        String name = hub.nameOf(record.key());
+                        String name = Message.nameOf(record.key());
                         if (name != null && feed.matches(name)) {
                             messages.add(Message.of(
                                     hub.topic, partition, page.nextPosition().epoch(), name, record));
@@ -191,7 +191,7 @@ final class Backlog {
                                             list.partial() || list.next().isPresent())) {
                         return giveUpIndex();
                     }
-                    found.removeIf(name -> !worker.server.routes.topicOf(name).equals(hub.topic.name()));
+                    found.removeIf(name -> !feed.matches(name));
                     names = found;
                     namesEnd = end;
                     return true;

@@ -14,9 +14,9 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** A validated CONNECT, with the values that the broker grants. Immutable. */
@@ -88,7 +88,7 @@ final class ConnectRequest {
                         .size();
     }
 
-    /** Returns the will, and fails if the client may not publish it. */
+    /** Stores the will, and fails if the client may not publish it. */
     CompletableFuture<Optional<Will>> will(Worker worker, Access access) {
         if (!header.isWillFlag()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -99,25 +99,23 @@ final class ConnectRequest {
                 .principal();
         Header[] willHeaders = new MessageHeaders(clientId, access.owner())
                 .of(header.willQos(), header.isWillRetain(), payload.willProperties());
-        Will will = new Will(
-                worker.runtime.random().nextLong(),
-                user.type(),
-                user.name(),
-                access.address().getAddress().getAddress(),
-                Packets.number(payload.willProperties(), MqttProperties.WILL_DELAY_INTERVAL, 0),
-                payload.willTopic(),
-                topic.keyPlacement().partitionOf(Utils.utf8(payload.willTopic())),
-                payload.willMessageInBytes(),
-                header.isWillRetain(),
-                Stream.of(willHeaders)
-                        .map(one -> new WillHeader(one.key(), one.value()))
-                        .toList(),
-                worker.runtime.wallMs());
-        worker.messages.checkSize(will, topic);
-        return (will.retain() && will.payload().length > 0
-                        ? worker.messages.checkRetainedLimit(access, topic, will.name())
+        byte[] name = Utils.utf8(payload.willTopic());
+        SimpleRecord message =
+                new SimpleRecord(worker.runtime.wallMs(), name, payload.willMessageInBytes(), willHeaders);
+        long id = worker.runtime.random().nextLong();
+        return (header.isWillRetain() && message.value().hasRemaining()
+                        ? worker.messages.checkRetainedLimit(access, topic, payload.willTopic())
                         : Worker.done())
-                .thenApply(allowed -> Optional.of(will));
+                .thenCompose(allowed -> worker.wills.store(id, topic, message))
+                .thenApply(stored -> Optional.of(new Will(
+                        id,
+                        user.type(),
+                        user.name(),
+                        access.address().getAddress().getAddress(),
+                        Packets.number(payload.willProperties(), MqttProperties.WILL_DELAY_INTERVAL, 0),
+                        stored,
+                        topic.keyPlacement().partitionOf(name),
+                        header.isWillRetain())));
     }
 
     MqttMessage connAck(boolean sessionPresent) {

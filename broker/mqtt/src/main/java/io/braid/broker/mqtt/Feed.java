@@ -21,14 +21,16 @@ final class Feed {
     static final class Interest {
         final Feed feed;
         final TopicFilter filter;
+        final RouteHistory routes;
         FilterOptions options;
 
         /** The first offset in each partition. Later partitions start at 0. */
         final long[] starts;
 
-        private Interest(Feed feed, TopicFilter filter, FilterOptions options, long[] starts) {
+        private Interest(Feed feed, TopicFilter filter, RouteHistory routes, FilterOptions options, long[] starts) {
             this.feed = feed;
             this.filter = filter;
+            this.routes = routes;
             this.options = options;
             this.starts = starts;
         }
@@ -37,6 +39,7 @@ final class Feed {
         void collect(Message message) {
             int partition = message.source.partition();
             if ((partition >= starts.length || message.source.offset() >= starts[partition])
+                    && routes.leadsTo(message.name, message.source.topic())
                     && !(options.noLocal() && message.isFrom(feed.connection))) {
                 feed.collected = (feed.collected == null ? new Delivery(message) : feed.collected).matching(options);
             }
@@ -100,8 +103,8 @@ final class Feed {
         }
     }
 
-    Interest add(TopicFilter filter, FilterOptions options, long[] starts) {
-        Interest interest = new Interest(this, filter, options, starts);
+    Interest add(TopicFilter filter, RouteHistory routes, FilterOptions options, long[] starts) {
+        Interest interest = new Interest(this, filter, routes, options, starts);
         interests.add(interest);
         hub.add(interest);
         return interest;
@@ -178,7 +181,18 @@ final class Feed {
     }
 
     boolean matches(String name) {
-        return interests.stream().anyMatch(interest -> interest.filter.matches(name));
+        return interests.stream()
+                .anyMatch(interest -> interest.filter.matches(name) && interest.routes.leadsTo(name, hub.topic.name()));
+    }
+
+    boolean isBehind() {
+        return backlog != null;
+    }
+
+    /** Returns whether the feed still has offline messages from former routes, which precede those of the current ones. */
+    boolean isDraining() {
+        return behind.stream().mapToObj(this::cursor).anyMatch(cursor -> cursor.next.offset() < cursor.offlineBelow)
+                && interests.stream().anyMatch(interest -> interest.routes.isFormer(hub.topic.name()));
     }
 
     private boolean queueCollected(Message message) {
@@ -188,7 +202,7 @@ final class Feed {
                 && (collected.qos > 0 || offset >= cursor.offlineBelow)
                 && connection.access.coversName(message.name)) {
             collected.feed = this;
-            if (connection.subscriptions.awaitsRetained() || !connection.outbox.offer(collected)) {
+            if (connection.subscriptions.holds(this) || !connection.outbox.offer(collected)) {
                 return false;
             }
         }

@@ -6,10 +6,10 @@ import io.braid.broker.reader.Page;
 import io.braid.broker.reader.Subscription;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Follows one topic for the connections of one user on one event loop, and offers each record to the matching feeds. Owned by that loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // each failure closes the hub or fails its waiters
@@ -44,6 +44,7 @@ final class Hub {
     /** The position in each partition below which all records have been offered. Empty until the first sync. */
     private Position[] positions = {};
 
+    private Map<Integer, Long> highWatermarks = Map.of();
     private Subscription records;
 
     /** The callers of {@link #sync} who need the next lookup, or null. */
@@ -66,15 +67,31 @@ final class Hub {
         return positions[partition];
     }
 
-    long[] offsets() {
-        return Stream.of(positions).mapToLong(Position::offset).toArray();
+    /** Returns the offsets at which a new subscription starts. They pass the records that wait behind an open transaction. */
+    long[] starts() {
+        return IntStream.range(0, positions.length)
+                .mapToLong(partition ->
+                        Math.max(positions[partition].offset(), highWatermarks.getOrDefault(partition, 0L)))
+                .toArray();
     }
 
     /** Returns the position of the first record at or after a time. The hub must have synced. */
     CompletableFuture<StoredFeed> positionAt(long timestampMs) {
-        long[] offsets = offsets();
+        int count = positions.length;
+        return listOffsets(count, timestampMs)
+                .thenApply(found -> new StoredFeed(
+                        topic.id(),
+                        IntStream.range(0, count)
+                                .mapToObj(partition -> Math.min(
+                                        positions[partition].offset(), found.getOrDefault(partition, Long.MAX_VALUE)))
+                                .toList(),
+                        Collections.nCopies(count, Position.NO_EPOCH)));
+    }
+
+    /** Omits the partitions without a record at or after the time. */
+    private CompletableFuture<Map<Integer, Long>> listOffsets(int partitionCount, long timestampMs) {
         var wanted = new ListOffsetsRequestData.ListOffsetsTopic().setName(topic.name());
-        for (int partition = 0; partition < offsets.length; partition++) {
+        for (int partition = 0; partition < partitionCount; partition++) {
             wanted.partitions()
                     .add(new ListOffsetsRequestData.ListOffsetsPartition()
                             .setPartitionIndex(partition)
@@ -85,19 +102,17 @@ final class Hub {
                 .requests()
                 .send(worker.sender(user), request, LIST_OFFSETS_VERSION, 0)
                 .thenApply(reply -> {
+                    Map<Integer, Long> offsets = new HashMap<>();
                     for (var found : ((ListOffsetsResponseData) reply.body())
                             .topics()
                             .get(0)
                             .partitions()) {
                         RequestSender.check(found.errorCode(), null);
                         if (found.offset() >= 0) {
-                            offsets[found.partitionIndex()] = Math.min(offsets[found.partitionIndex()], found.offset());
+                            offsets.put(found.partitionIndex(), found.offset());
                         }
                     }
-                    return new StoredFeed(
-                            topic.id(),
-                            LongStream.of(offsets).boxed().toList(),
-                            Collections.nCopies(offsets.length, Position.NO_EPOCH));
+                    return offsets;
                 });
     }
 
@@ -134,6 +149,11 @@ final class Hub {
         waiting = null;
         lookingUp = true;
         Worker.attempt(() -> worker.services.reader().ends(user, worker.loop, refresh()))
+                .thenCompose(ends -> listOffsets(ends.size(), ListOffsetsRequest.LATEST_TIMESTAMP)
+                        .thenApply(found -> {
+                            highWatermarks = found;
+                            return ends;
+                        }))
                 .thenAccept(ends -> {
                     requireOpen();
                     if (records == null) {
@@ -202,7 +222,7 @@ final class Hub {
         }
         int epoch = page.nextPosition().epoch();
         for (Record record : page.records()) {
-            String name = interests.isEmpty() ? null : nameOf(record.key());
+            String name = interests.isEmpty() ? null : Message.nameOf(record.key());
             if (name != null) {
                 interests.match(name, matches);
             }
@@ -221,12 +241,6 @@ final class Hub {
     void countLosses(Page page) {
         worker.counters.dropped.add(page.oversized().size());
         worker.counters.overtaken.add(page.overtaken() ? 1 : 0);
-    }
-
-    /** Returns the name that a key stands for, or null. Whoever may write only this topic cannot reach the names of another. */
-    String nameOf(ByteBuffer key) {
-        String name = Message.nameOf(key);
-        return name != null && worker.server.routes.topicOf(name).equals(topic.name()) ? name : null;
     }
 
     private void passBarriers() {

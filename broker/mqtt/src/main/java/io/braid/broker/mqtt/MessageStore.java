@@ -1,7 +1,5 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.access.Caller;
-import io.braid.broker.access.Identity;
 import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.SchemaValidation;
@@ -11,19 +9,11 @@ import io.braid.broker.data.WriteResult;
 import io.braid.broker.writer.Append;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
-import io.braid.protocol.Principal;
-import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.records.CommandId;
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -36,8 +26,8 @@ final class MessageStore {
     /** A record for a topic, and whether it is also retained. */
     record Entry(SimpleRecord record, boolean retain) {}
 
+    final RetainedStore retained;
     private final Worker worker;
-    private final RetainedStore retained;
 
     MessageStore(Worker worker) {
         this.worker = worker;
@@ -70,7 +60,7 @@ final class MessageStore {
     /**
      * Stores entries in one partition, in order. The sender must be authorized for the topic.
      *
-     * @param id makes a repeated call do nothing
+     * @param id makes a repeated call do nothing. With several entries, it covers only the messages, so {@link #fence} must replace a repetition
      */
     CompletableFuture<Void> store(
             Sender from,
@@ -89,10 +79,30 @@ final class MessageStore {
         if (!retains) {
             return append(from, append, id);
         }
+        boolean sharesId = id.isPresent() && entries.size() > 1;
+        List<RetainedStore.Copy> copies = new ArrayList<>();
+        if (mayReject(topic, records)) {
+            return sharesId
+                    ? CompletableFuture.failedFuture(Reason.NOT_ACCEPTED.because("each message needs its own id"))
+                    : append(from, append, id).thenCompose(stored -> retain(topic, entries, id, origin, copies));
+        }
         // A subscription that starts between the two appends still receives the message if the retained copy is first.
-        return mayReject(topic, records)
-                ? append(from, append, id).thenCompose(stored -> retain(topic, entries, id, origin))
-                : retain(topic, entries, id, origin).thenCompose(replaced -> append(from, append, id));
+        return retain(topic, entries, sharesId ? Optional.empty() : id, origin, copies)
+                .thenCompose(replaced -> append(from, append, id))
+                .exceptionallyCompose(
+                        failure -> (Rejection.of(failure).isTemporary() ? Worker.done() : retained.undo(copies))
+                                .thenCompose(undone -> CompletableFuture.failedFuture(failure)));
+    }
+
+    /** Returns whether a partition has an append with an id. If it has none, it rejects that append from now on. */
+    CompletableFuture<Boolean> fence(Sender from, TopicImage topic, int partition, CommandId id) {
+        Append empty = Append.of(topic, partition, List.of(new SimpleRecord(0, new byte[0])));
+        return send(from, empty, Optional.of(id.asVoid())).thenApply(result -> {
+            if (result.error() != CommandId.REUSED) {
+                check(result);
+            }
+            return result.error() == CommandId.REUSED;
+        });
     }
 
     /** No schema accepts the empty payload that deletes a retained message, but every schema accepts a tombstone. */
@@ -106,16 +116,24 @@ final class MessageStore {
     private boolean mayReject(TopicImage topic, List<SimpleRecord> records) {
         TopicSettings settings = worker.settings(topic);
         return !topic.isWritable()
+                || worker.services
+                        .storage()
+                        .writeBlock(worker.image(), topic.name())
+                        .isPresent()
                 || settings.keySchema().validation() != SchemaValidation.NONE
                 || settings.valueSchema().validation() != SchemaValidation.NONE
                 || DefaultRecordBatch.sizeInBytes(records) > settings.maxMessageBytes();
     }
 
     private CompletableFuture<Void> retain(
-            TopicImage topic, List<Entry> entries, Optional<CommandId> id, RetainedStore.Origin origin) {
+            TopicImage topic,
+            List<Entry> entries,
+            Optional<CommandId> id,
+            RetainedStore.Origin origin,
+            List<RetainedStore.Copy> copies) {
         List<SimpleRecord> records =
                 entries.stream().filter(Entry::retain).map(Entry::record).toList();
-        return retained.replace(topic, records, origin, id.map(CommandId::next));
+        return retained.replace(topic, records, origin, id.map(CommandId::next), copies);
     }
 
     private CompletableFuture<Void> append(Sender from, Append append, Optional<CommandId> id) {
@@ -145,10 +163,10 @@ final class MessageStore {
         int limit = worker.server.values.get(MqttKeys.DEVICE_MAX_RETAINED);
         return worker.inTurn(
                         device,
-                        () -> worker.keys(Access.NODE)
-                                .read(KeyQuery.latest(copies, List.of(Utils.utf8(name))))
-                                .thenCompose(found ->
-                                        found.page().records().stream().anyMatch(record -> record.value() != null)
+                        () -> worker.latest
+                                .read(copies, Utils.utf8(name))
+                                .thenCompose(
+                                        found -> found.records().stream().anyMatch(record -> record.value() != null)
                                                 ? CompletableFuture.completedFuture(false)
                                                 : worker.hasKeys(copies, prefix.get(), limit)))
                 .thenAccept(full -> {
@@ -156,61 +174,6 @@ final class MessageStore {
                         throw Reason.QUOTA_EXCEEDED.because(device.owner() + " has " + limit
                                 + " retained messages; delete some, or raise " + MqttKeys.DEVICE_MAX_RETAINED);
                     }
-                });
-    }
-
-    private static SimpleRecord recordOf(Will will, long timestampMs) {
-        return new SimpleRecord(
-                timestampMs,
-                Utils.utf8(will.name()),
-                will.payload(),
-                will.headers().stream()
-                        .map(header -> new RecordHeader(header.name(), header.value()))
-                        .toArray(Header[]::new));
-    }
-
-    /** Throws if a topic would reject a will for its size, which its client could no longer learn. */
-    void checkSize(Will will, TopicImage topic) {
-        int bytes = DefaultRecordBatch.sizeInBytes(List.of(recordOf(will, 0)));
-        int limit = worker.settings(topic).maxMessageBytes();
-        if (bytes > limit) {
-            throw Reason.NOT_ACCEPTED.because("the will has " + bytes + " bytes, but max.message.bytes of topic "
-                    + topic.name() + " is " + limit + "; shorten the will, or raise the limit");
-        }
-    }
-
-    /** Stores the will of an offline session at most once. Fails only if a retry can help. */
-    CompletableFuture<Void> publishWill(SessionStore.Stored offline) {
-        Will will = offline.state().orElseThrow().will().orElseThrow();
-        var origin = new RetainedStore.Origin(
-                offline.key(), offline.version(), () -> CompletableFuture.completedFuture(false));
-        return Worker.attempt(() -> {
-                    TopicImage topic = topicOf(will.name());
-                    if (ErasedWills.isCanceled(worker.image().erasures(), topic.name(), will)) {
-                        throw Reason.NOT_ACCEPTED.because("an erasure has canceled the will");
-                    }
-                    Principal user = new Principal(will.userType(), will.user());
-                    InetAddress host =
-                            NetUtil.createInetAddressFromIpAddressString(NetUtil.bytesToIpAddress(will.host()));
-                    Caller caller = Access.ofUser(Identity.permanent(user), new InetSocketAddress(host, 0))
-                            .authorize(worker.services.authorizer(), AclOperation.WRITE, topic);
-                    return store(
-                            worker.sender(caller),
-                            topic,
-                            partitionOf(topic, Utils.utf8(will.name()), will.partition()),
-                            List.of(new Entry(recordOf(will, worker.runtime.wallMs()), will.retain())),
-                            Optional.of(id(will.id(), 0)),
-                            origin);
-                })
-                .thenRun(worker.counters.wills::increment)
-                .exceptionally(failure -> {
-                    Rejection cause = Rejection.of(failure);
-                    if (cause.isTemporary()) {
-                        throw cause;
-                    }
-                    worker.counters.rejected.increment();
-                    worker.server.warn("will of " + will.user(), cause);
-                    return null;
                 });
     }
 }

@@ -68,6 +68,7 @@ public final class MqttServer implements AutoCloseable {
     final ConfigValues values;
     final Routes routes;
     final Sweeper sweeper;
+    final RetainedMoves moves;
 
     /** The latest connection of each session on this node. */
     final Map<String, Session> owners = new ConcurrentHashMap<>();
@@ -86,13 +87,14 @@ public final class MqttServer implements AutoCloseable {
         this.services = services;
         this.logins = logins;
         this.values = logins.values();
-        this.routes = new Routes(values.get(MqttKeys.ROUTES), values.get(MqttKeys.DEFAULT_TOPIC));
+        this.routes = Routes.of(values.get(MqttKeys.ROUTES), values.get(MqttKeys.DEFAULT_TOPIC));
         this.topics = new MqttTopics(services, routes);
         this.acceptLoop = services.metadata().runtime().eventLoops("mqtt-acceptor", 1);
         this.loops = services.metadata().runtime().eventLoops("mqtt-network", threads);
         loops.forEach(loop -> workers.put(loop, new Worker(this, loop)));
         this.first = workers.values().iterator().next();
         this.sweeper = new Sweeper(first);
+        this.moves = new RetainedMoves(first);
         this.watch = new SessionWatch(first);
     }
 
@@ -156,7 +158,7 @@ public final class MqttServer implements AutoCloseable {
 
     /** Completes on any thread once this node can claim sessions. */
     CompletableFuture<Void> prepare() {
-        return topics.ensure().thenCompose(exist -> watch.ready());
+        return topics.ensure().thenCompose(exist -> watch.ready()).thenRun(moves::start);
     }
 
     public MqttCounters counters() {

@@ -5,6 +5,7 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.data.DataService;
 import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.controller.CommandResult;
@@ -31,6 +32,7 @@ public record MqttServices(
         SharedReader reader,
         InternalRequests requests,
         TopicFactory topics,
+        StoredLimits storage,
         SharedBudget memory,
         BooleanSupplier hasController,
         Executor workers) {

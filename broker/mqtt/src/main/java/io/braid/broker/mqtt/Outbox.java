@@ -263,23 +263,12 @@ final class Outbox {
         }
         reloading = true;
         Source source = first.source;
-        Optional<TopicImage> topic = worker.image()
-                .topic(source.topic())
-                .filter(found -> found.id().equals(source.topicId())
-                        || (MqttTopics.isSame(found, source.topicId()) && source.partition() < found.partitionCount()));
+        Optional<TopicImage> topic = worker.topicOf(source);
         CompletableFuture<Void> read = topic.isEmpty()
                 ? Worker.done()
                 : worker.inTurn(
                         connection.access,
-                        () -> worker.services
-                                .reader()
-                                .read(
-                                        reader(topic.get()),
-                                        worker.loop,
-                                        topic.get(),
-                                        source.partition(),
-                                        Position.at(source.offset()),
-                                        RELOAD_BYTES)
+                        () -> worker.read(reader(topic.get()), topic.get(), source, RELOAD_BYTES)
                                 .thenAccept(page -> load(topic.get(), source, page)));
         read.whenComplete((loaded, failure) -> {
             reloading = false;
@@ -306,13 +295,6 @@ final class Outbox {
     }
 
     private void load(TopicImage topic, Source like, Page page) {
-        // A log that lacks the record in a later epoch has lost it.
-        if (page.next() <= like.offset()
-                && page.nextPosition().hasEpoch()
-                && page.nextPosition().epoch() <= like.epoch()
-                && like.topicId().equals(topic.id())) {
-            throw Reason.BUSY.because("the leader of topic " + topic.name() + " is behind the session; reconnect");
-        }
         Map<Long, Record> records = new HashMap<>();
         page.records().forEach(record -> records.put(record.offset(), record));
         erasures = heldBytes == 0 ? worker.image().erasures().lastVersion() : erasures;

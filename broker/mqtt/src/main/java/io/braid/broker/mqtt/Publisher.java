@@ -46,6 +46,9 @@ final class Publisher {
     /** A number ends with its message's partition, the only one that knows its id even if the topic gains others. */
     private static final int PARTITION_BITS = 31;
 
+    /** Marks the number of several messages in one append. A client repeats them one by one, so the first repetition fences that append. */
+    private static final long SHARED = 1L << 62;
+
     private static final class Publication {
         String name;
         int qos;
@@ -172,9 +175,13 @@ final class Publisher {
             if (!connection.lease.tryAdd(RECEIVED_BYTES)) {
                 throw connection.lease.exhausted();
             }
-            received.put(next.packetId, (++receivedCount << PARTITION_BITS) | next.partition);
+            received.put(next.packetId, nextNumber(next.partition));
             next.registered = connection.session.isPersistent() ? connection.session.save() : null;
         }
+    }
+
+    private long nextNumber(int partition) {
+        return (++receivedCount << PARTITION_BITS) | partition;
     }
 
     void onRelease(int packetId) {
@@ -233,7 +240,7 @@ final class Publisher {
     }
 
     private boolean isAlone(Publication one) {
-        return one.rejection != null || one.repeated || one.registered != null || isCounted(one);
+        return one.rejection != null || one.repeated || isCounted(one);
     }
 
     private boolean isCounted(Publication one) {
@@ -274,11 +281,28 @@ final class Publisher {
                         new Destination(one.topic.name(), one.partition), any -> new ArrayList<>())
                 .add(one));
         return CompletableFuture.allOf(groups.values().stream()
-                .map(group -> append(group, Optional.empty())
-                        .exceptionallyCompose(failure -> Rejection.of(failure).isTemporary()
-                                ? CompletableFuture.failedFuture(failure)
-                                : storeEach(group, 0)))
+                .map(group -> group.size() == 1
+                        ? storeAlone(group.get(0))
+                        : storeTogether(group)
+                                .exceptionallyCompose(
+                                        failure -> Rejection.of(failure).isTemporary()
+                                                ? CompletableFuture.failedFuture(failure)
+                                                : storeEach(group, 0)))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> storeTogether(List<Publication> group) {
+        List<Publication> numbered =
+                group.stream().filter(one -> one.registered != null).toList();
+        if (numbered.isEmpty()) {
+            return append(group, Optional.empty());
+        }
+        long number = SHARED | nextNumber(group.get(0).partition);
+        numbered.forEach(one -> received.replace(one.packetId, number));
+        return connection
+                .session
+                .save()
+                .thenCompose(saved -> append(group, Optional.of(MessageStore.id(generation, number))));
     }
 
     /** Finds the culprits of a rejected append. */
@@ -313,20 +337,34 @@ final class Publisher {
             ready = ready.thenCompose(
                     any -> worker.messages.checkRetainedLimit(connection.access, one.topic, one.name));
         }
-        return ready.thenCompose(any -> append(List.of(one), id)).exceptionally(failure -> {
-            one.rejection = Rejection.of(failure);
-            return null;
-        });
+        return ready.thenCompose(any -> number >= SHARED ? repeatShared(one, number) : append(List.of(one), id))
+                .exceptionally(failure -> {
+                    one.rejection = Rejection.of(failure);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> repeatShared(Publication one, long number) {
+        CommandId shared = MessageStore.id(generation, number);
+        return worker.messages
+                .fence(sender(one.topic), one.topic, one.partition, shared)
+                .thenCompose(stored -> stored
+                        ? Worker.done()
+                        : append(List.of(one), Optional.of(MessageStore.id(shared.producerId(), one.packetId))));
+    }
+
+    private Sender sender(TopicImage topic) {
+        Caller caller = connection.access.authorize(worker.services.authorizer(), AclOperation.WRITE, topic);
+        return new Sender(caller, worker.loop, throttleMs -> pauseMs = throttleMs, () -> false);
     }
 
     private CompletableFuture<Void> append(List<Publication> group, Optional<CommandId> id) {
         return Worker.attempt(() -> {
             Publication first = group.get(0);
-            Caller caller = connection.access.authorize(worker.services.authorizer(), AclOperation.WRITE, first.topic);
             List<MessageStore.Entry> entries = new ArrayList<>(group.size());
             group.forEach(one -> entries.add(one.entry));
-            Sender from = new Sender(caller, worker.loop, throttleMs -> pauseMs = throttleMs, () -> false);
-            return worker.messages.store(from, first.topic, first.partition, entries, id, connection.session.origin());
+            return worker.messages.store(
+                    sender(first.topic), first.topic, first.partition, entries, id, connection.session.origin());
         });
     }
 
@@ -347,6 +385,7 @@ final class Publisher {
             }
             unacknowledged -= one.qos == 1 ? 1 : 0;
         }
+        connection.output.flush(); // the next connection of the same append then reuses the buffer
         endRound(round);
     }
 

@@ -1,15 +1,13 @@
 package io.braid.broker.mqtt;
 
 import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.WillKeys;
 import io.braid.broker.handler.ReadQuota;
-import io.braid.broker.writer.KeyReads;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyListPosition;
 import io.braid.protocol.keys.KeyListQuery;
-import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyRecord;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.utils.Utils;
@@ -53,13 +51,15 @@ final class RetainedMessages {
             return;
         }
         reading = true;
-        var unused = worker.inTurn(connection.access, this::step).whenComplete((progress, failure) -> {
-            if (failure != null) {
-                connection.close(Rejection.of(failure));
-            }
-            reading = false;
-            connection.subscriptions.onRead(failure == null && progress);
-        });
+        var unused = worker.onLoop(worker.server.moves.attempted)
+                .thenCompose(moved -> worker.inTurn(connection.access, this::step))
+                .whenComplete((progress, failure) -> {
+                    if (failure != null) {
+                        connection.close(Rejection.of(failure));
+                    }
+                    reading = false;
+                    connection.subscriptions.onRead(failure == null && progress);
+                });
     }
 
     private CompletableFuture<Boolean> step() {
@@ -67,16 +67,16 @@ final class RetainedMessages {
             return CompletableFuture.completedFuture(false);
         }
         TopicImage retained = worker.topic(MqttTopicNames.retained(hub.topic.name()));
-        KeyReads keys = worker.keys(Access.NODE);
         if (exactName.isPresent()) {
             byte[] key = Utils.utf8(exactName.get());
-            return keys.read(KeyQuery.latest(retained.name(), List.of(key))).thenApply(result -> {
-                boolean queued = result.page().records().stream().allMatch(record -> offer(retained, key, record));
+            return worker.latest.read(retained.name(), key).thenApply(page -> {
+                boolean queued = page.records().stream().allMatch(record -> offer(retained, key, record));
                 exactName = exactName.filter(any -> !queued);
                 return queued;
             });
         }
-        return keys.list(new KeyListQuery(
+        return worker.keys(Access.NODE)
+                .list(new KeyListQuery(
                         retained.name(), Worker.listable(prefix.orElseThrow()), after, PAGE_KEYS, true, PAGE_BYTES))
                 .thenApply(page -> {
                     int count = 0;
@@ -90,7 +90,9 @@ final class RetainedMessages {
                     if (count == 0 && !page.keys().isEmpty()) {
                         return false;
                     }
-                    after = page.nextAfter(count);
+                    boolean pastNames = count > 0
+                            && WillKeys.isWill(page.keys().get(count - 1).key());
+                    after = page.nextAfter(count).filter(any -> !pastNames);
                     prefix = prefix.filter(any -> after.isPresent());
                     return true;
                 });
@@ -98,11 +100,12 @@ final class RetainedMessages {
 
     /** Returns false if the outbox has no room for the message. */
     private boolean offer(TopicImage retained, byte[] key, KeyRecord record) {
-        quota.charge(record.sizeInBytes());
-        String name = hub.nameOf(ByteBuffer.wrap(key));
+        String name = Message.nameOf(ByteBuffer.wrap(key));
+        quota.charge(name == null ? 0 : record.sizeInBytes());
         if (name == null
                 || record.value() == null
                 || !interest.filter.matches(name)
+                || !interest.routes.current.topicOf(name).equals(hub.topic.name())
                 || !interest.feed.interests.contains(interest)
                 || !connection.access.coversName(name)
                 || !RetainedStore.belongsTo(hub.topic, record.headers())) {

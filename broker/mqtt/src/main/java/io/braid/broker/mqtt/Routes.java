@@ -6,17 +6,32 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Assigns names to topics. The empty topic stands for a rejection. Immutable. */
-final class Routes {
-    private record Rule(TopicFilter filter, String topic) {}
+record Routes(List<Rule> rules, String fallback) {
+    record Rule(TopicFilter filter, String topic) {}
 
-    private final List<Rule> rules;
-    private final String fallback;
+    static Routes of(List<MqttKeys.Route> routes, String fallback) {
+        return new Routes(
+                routes.stream()
+                        .map(route -> new Rule(new TopicFilter(route.filter()), route.topic()))
+                        .toList(),
+                fallback);
+    }
 
-    Routes(List<MqttKeys.Route> routes, String fallback) {
-        this.rules = routes.stream()
-                .map(route -> new Rule(new TopicFilter(route.filter()), route.topic()))
-                .toList();
-        this.fallback = fallback;
+    static Routes of(StoredRoutes stored) {
+        return new Routes(
+                stored.rules().stream()
+                        .map(rule -> new Rule(new TopicFilter(rule.filter()), rule.topic()))
+                        .toList(),
+                stored.fallback());
+    }
+
+    StoredRoutes toStored(long untilMs) {
+        return new StoredRoutes(
+                rules.stream()
+                        .map(rule -> new StoredRule(rule.filter().text(), rule.topic()))
+                        .toList(),
+                fallback,
+                untilMs);
     }
 
     String topicOf(String name) {
@@ -28,25 +43,23 @@ final class Routes {
         return fallback;
     }
 
-    /** Returns the topics that can have a name that matches a filter. */
-    List<String> topicsOf(TopicFilter filter) {
-        List<String> topics = new ArrayList<>();
+    /** Returns the part of these routes that can apply to the names of a filter. */
+    Routes within(TopicFilter filter) {
+        List<Rule> kept = new ArrayList<>();
         for (Rule rule : rules) {
-            if (rule.filter().overlaps(filter)) {
-                topics.add(rule.topic());
-                if (rule.filter().covers(filter)) {
-                    return distinct(topics.stream());
-                }
+            if (rule.filter().covers(filter)) {
+                return new Routes(List.copyOf(kept), rule.topic());
+            } else if (rule.filter().overlaps(filter)) {
+                kept.add(rule);
             }
         }
-        return distinct(Stream.concat(topics.stream(), Stream.of(fallback)));
+        return kept.size() == rules.size() ? this : new Routes(List.copyOf(kept), fallback);
     }
 
     List<String> topics() {
-        return distinct(Stream.concat(rules.stream().map(Rule::topic), Stream.of(fallback)));
-    }
-
-    private static List<String> distinct(Stream<String> topics) {
-        return topics.filter(topic -> !topic.isEmpty()).distinct().toList();
+        return Stream.concat(rules.stream().map(Rule::topic), Stream.of(fallback))
+                .filter(topic -> !topic.isEmpty())
+                .distinct()
+                .toList();
     }
 }

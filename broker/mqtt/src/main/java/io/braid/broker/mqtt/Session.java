@@ -181,7 +181,7 @@ final class Session {
     private CompletableFuture<SessionStore.Stored> publishWill(SessionStore.Stored old) {
         requireClient();
         return store.disown(old)
-                .thenCompose(offline -> worker.messages.publishWill(offline).thenApply(published -> offline));
+                .thenCompose(offline -> worker.wills.publish(offline).thenApply(published -> offline));
     }
 
     private CompletableFuture<Void> checkSessionLimit() {

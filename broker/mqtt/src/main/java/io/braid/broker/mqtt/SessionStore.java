@@ -3,13 +3,11 @@ package io.braid.broker.mqtt;
 import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.writer.Append;
 import io.braid.image.TopicImage;
-import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,16 +72,13 @@ final class SessionStore {
     }
 
     CompletableFuture<Stored> load(String key) {
-        return worker.keys(Access.NODE)
-                .read(KeyQuery.latest(MqttTopicNames.SESSIONS, List.of(Utils.utf8(key))))
-                .thenApply(result -> new Stored(
+        return worker.latest
+                .read(MqttTopicNames.SESSIONS, Utils.utf8(key))
+                .thenApply(page -> new Stored(
                         key,
-                        result.page()
-                                .version()
-                                .orElseThrow(() -> Reason.BUSY.because("the keys of " + MqttTopicNames.SESSIONS
-                                        + " have no version; delete that topic, so that the brokers create it")),
-                        result.page().records().stream().findFirst().flatMap(record -> decode(record.value())),
-                        result.page().lastStableOffset()));
+                        page.version().orElseThrow(),
+                        page.records().stream().findFirst().flatMap(record -> decode(record.value())),
+                        page.lastStableOffset()));
     }
 
     /** Replaces or deletes a record. After a failure, the write may still have happened. */
@@ -138,7 +133,7 @@ final class SessionStore {
         }
         Optional<SessionState> rest =
                 Optional.of(state.withWill(0, Optional.empty())).filter(left -> !isExpired(left, nowMs));
-        return (state.will().isPresent() ? worker.messages.publishWill(stored) : Worker.done())
+        return (state.will().isPresent() ? worker.wills.publish(stored) : Worker.done())
                 .thenCompose(published -> write(stored, rest));
     }
 }

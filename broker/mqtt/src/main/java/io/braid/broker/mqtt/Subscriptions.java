@@ -43,7 +43,8 @@ final class Subscriptions {
         String share;
 
         String group;
-        List<String> topics;
+        RouteHistory routes;
+        final List<String> topics = new ArrayList<>(1);
         long heapBytes;
         boolean started;
         final List<Feed.Interest> interests = new ArrayList<>(1);
@@ -58,6 +59,9 @@ final class Subscriptions {
     private final ArrayDeque<RetainedMessages> retained = new ArrayDeque<>(0);
     private final long createdMs;
     private long heapBytes;
+
+    /** Whether the session was resumed with former routes. */
+    private boolean rerouted;
 
     /** Whether a SUBACK is outstanding, which must precede the retained messages. */
     private boolean subscribing;
@@ -88,16 +92,39 @@ final class Subscriptions {
             text = parts[1];
         }
         entry.filter = new TopicFilter(text);
-        entry.topics = worker.server.routes.topicsOf(entry.filter);
-        authorize(entry);
+        entry.routes = new RouteHistory(worker.server.routes.within(entry.filter));
         entry.heapBytes = 3L * options.text().length();
-        for (String topic : entry.topics) {
-            MqttTopics.checkSubscribable(worker.topic(topic));
-            entry.heapBytes += OBJECT_BYTES
-                    + (entry.share != null
-                            ? SHARED_FEED_BYTES
-                            : FilterTrie.LEVEL_BYTES * (long) TopicFilter.levels(text).length)
-                    + (long) Long.BYTES * worker.topic(topic).partitionCount();
+        authorize(entry);
+        entry.routes.current.topics().forEach(topic -> addTopic(entry, worker.topic(topic)));
+        return entry;
+    }
+
+    private void addTopic(Entry entry, TopicImage topic) {
+        connection.access.authorize(worker.services.authorizer(), AclOperation.READ, topic);
+        MqttTopics.checkSubscribable(topic);
+        entry.topics.add(topic.name());
+        entry.heapBytes += OBJECT_BYTES
+                + (entry.share != null
+                        ? SHARED_FEED_BYTES
+                        : FilterTrie.LEVEL_BYTES * (long) TopicFilter.levels(entry.filter.text()).length)
+                + (long) Long.BYTES * topic.partitionCount();
+    }
+
+    /** Parses a stored subscription. A former topic is omitted if it was deleted, or if the client may no longer read it. */
+    private Entry parse(StoredFilter stored, Map<String, StoredFeed> positions) {
+        Entry entry = parse(stored.options());
+        for (String name : entry.routes.resume(entry.share == null ? stored.routes() : List.of(), createdMs)) {
+            try {
+                worker.image()
+                        .topic(name)
+                        .filter(topic -> !entry.topics.contains(name)
+                                && positions.containsKey(name)
+                                && MqttTopics.isSame(topic, positions.get(name).topicId()))
+                        .ifPresent(topic -> addTopic(entry, topic));
+            } catch (Rejection e) {
+                connection.warn(e);
+            }
+            rerouted = true;
         }
         return entry;
     }
@@ -122,8 +149,9 @@ final class Subscriptions {
     }
 
     CompletableFuture<Void> resume(Subscribed stored) {
-        List<Entry> all =
-                stored.filters().stream().map(filter -> parse(filter.options())).toList();
+        List<Entry> all = stored.filters().stream()
+                .map(filter -> parse(filter, stored.feeds()))
+                .toList();
         all.forEach(this::register);
         Map<String, StoredFeed> positions = new TreeMap<>(stored.feeds());
         return prepare(all)
@@ -155,13 +183,14 @@ final class Subscriptions {
         List<Long> starts = MqttTopics.isSame(topic, position.topicId())
                 ? filter.starts().getOrDefault(topic.name(), List.of())
                 : List.of();
-        long[] ends = feed.hub.offsets(); // a log that has lost records may end earlier
+        long[] ends = feed.hub.starts(); // a log that has lost records may end earlier
         return IntStream.range(0, Math.min(starts.size(), ends.length))
                 .mapToLong(partition -> Math.min(starts.get(partition), ends[partition]))
                 .toArray();
     }
 
     Subscribed snapshot() {
+        expireRoutes();
         Map<String, StoredFeed> positions = new TreeMap<>();
         feeds.forEach((topic, feed) -> {
             if (!feed.interests.isEmpty()) {
@@ -181,7 +210,8 @@ final class Subscriptions {
                 }
             }
             if (entry.started) {
-                filters.add(new StoredFilter(entry.options, awaiting.contains(entry.options.text()), starts));
+                filters.add(new StoredFilter(
+                        entry.options, awaiting.contains(entry.options.text()), starts, entry.routes.snapshot()));
             }
         }
         return new Subscribed(filters, positions, connection.outbox.snapshot(), createdMs);
@@ -312,7 +342,7 @@ final class Subscriptions {
         entry.interests.forEach(interest -> interest.options = options);
         entry.shared.forEach(feed -> feed.options = options);
         if (!entry.started) {
-            start(entry, feed -> feed.hub.offsets());
+            start(entry, feed -> feed.hub.starts());
         }
         if (withRetained) {
             sendRetained(entry);
@@ -325,7 +355,7 @@ final class Subscriptions {
         if (entry.share == null) {
             for (String topic : entry.topics) {
                 Feed feed = feeds.get(topic);
-                entry.interests.add(feed.add(entry.filter, entry.options, starts.apply(feed)));
+                entry.interests.add(feed.add(entry.filter, entry.routes, entry.options, starts.apply(feed)));
             }
         }
     }
@@ -333,7 +363,9 @@ final class Subscriptions {
     private void sendRetained(Entry entry) {
         resting = false;
         retained.removeIf(one -> entry.interests.contains(one.interest));
-        entry.interests.forEach(interest -> retained.add(new RetainedMessages(interest)));
+        entry.interests.stream()
+                .filter(interest -> entry.routes.current.topics().contains(interest.feed.hub.topic.name()))
+                .forEach(interest -> retained.add(new RetainedMessages(interest)));
     }
 
     CompletableFuture<Void> unsubscribe(MqttUnsubscribeMessage packet) {
@@ -374,9 +406,20 @@ final class Subscriptions {
         worker.counters.subscriptions.decrement();
     }
 
-    /** Returns whether live messages must wait in the log, because an older retained message could otherwise follow them. */
-    boolean awaitsRetained() {
-        return !retained.isEmpty();
+    /** Returns whether a feed's messages must wait in the log, because older ones from elsewhere could otherwise follow them. */
+    boolean holds(Feed feed) {
+        return !retained.isEmpty()
+                || (rerouted && !feed.isDraining() && feeds.values().stream().anyMatch(Feed::isDraining));
+    }
+
+    private void expireRoutes() {
+        if (rerouted && connection.outbox.isEmpty() && feeds.values().stream().noneMatch(Feed::isBehind)) {
+            for (Entry entry : entries.values()) {
+                if (entry.routes.expire(worker.runtime.wallMs())) {
+                    connection.session.touch();
+                }
+            }
+        }
     }
 
     /** Starts the reads for which the outbox has room. */
@@ -391,7 +434,7 @@ final class Subscriptions {
         }
         resting = false;
         if (retained.isEmpty()) {
-            feeds.values().forEach(Feed::read);
+            feeds.values().stream().filter(feed -> !holds(feed)).forEach(Feed::read);
             shared.forEach(SharedFeed::read);
         } else if (!subscribing && outbox.isEmpty()) {
             retained.peek().read();
@@ -406,6 +449,7 @@ final class Subscriptions {
     }
 
     void onTick() {
+        expireRoutes();
         if (resting) {
             resting = false;
             connection.wake();

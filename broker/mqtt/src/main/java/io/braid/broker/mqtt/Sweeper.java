@@ -4,6 +4,7 @@ import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.Erasures;
 import io.braid.protocol.keys.KeyApis;
@@ -11,19 +12,22 @@ import io.braid.protocol.keys.KeyListPosition;
 import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.ReadKeysResponse.ListedKey;
 import io.netty.util.concurrent.Future;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
 /**
  * Finishes the sessions that have no connection: it publishes their wills, and deletes the expired ones. It also applies erasures
- * to sessions and wills. Every node does so, and conditional appends keep them from conflicting. Owned by its worker's loop.
+ * to sessions, and deletes the messages of ended wills. Every node does so, and conditional appends keep them from conflicting. Owned by its worker's loop.
  */
 final class Sweeper {
     private static final long RETRY_MS = 1_000;
@@ -40,16 +44,26 @@ final class Sweeper {
 
     private record Reminder(long dueMs, Future<?> timer) {}
 
+    /** The findings of one sweep. */
+    private static final class Census {
+        final long startMs;
+        final LongStream.Builder wills = LongStream.builder();
+        long sessions;
+        boolean partial;
+
+        Census(long startMs) {
+            this.startMs = startMs;
+        }
+    }
+
     private final Worker worker;
     private final Map<String, Reminder> reminders = new HashMap<>();
     private List<Uuid> running = List.of();
 
-    /** The erasures whose wills no sweep has removed yet. They keep their hashes here, even once they are complete. */
-    private final List<Erasure> unswept = new ArrayList<>();
-
     private Erasures seen = Erasures.NONE;
     private long nextSweepMs = Long.MIN_VALUE;
     private boolean sweeping;
+    private CompletableFuture<?> deleting = Worker.done();
 
     Sweeper(Worker worker) {
         this.worker = worker;
@@ -62,7 +76,7 @@ final class Sweeper {
                 .isPresent();
     }
 
-    /** Starts a sweep if one is due, if the set of running brokers has changed, or if an erasure may cancel wills. */
+    /** Starts a sweep if one is due, or if the set of running brokers has changed. */
     void poll() {
         Erasures erasures = worker.image().erasures();
         erasures.forEachStart(seen, this::onErasure);
@@ -75,19 +89,19 @@ final class Sweeper {
                 .map(BrokerImage::incarnation)
                 .toList();
         long startMs = worker.runtime.monotonicMs();
-        if (now.equals(running) && startMs < nextSweepMs && unswept.isEmpty()) {
+        if (now.equals(running) && startMs < nextSweepMs) {
             return;
         }
         running = now;
         sweeping = true;
-        List<Erasure> applied = List.copyOf(unswept);
-        var unused = sweep(applied, Optional.empty(), 0).whenComplete((count, failure) -> {
+        Census census = new Census(worker.runtime.wallMs());
+        var unused = sweep(census, Optional.empty()).whenComplete((done, failure) -> {
             long endMs = worker.runtime.monotonicMs();
             sweeping = false;
             nextSweepMs = endMs;
             if (failure == null) {
-                unswept.subList(0, applied.size()).clear();
-                worker.counters.sessions.set(count);
+                worker.counters.sessions.set(census.sessions);
+                deleteUnusedWills(census);
                 nextSweepMs += Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (endMs - startMs)));
             }
         });
@@ -95,42 +109,25 @@ final class Sweeper {
 
     private void onErasure(Erasure erasure) {
         if (erasure.scope().contains(MqttTopicNames.SESSIONS)) {
+            ErasedKeys keys = erasure.keys();
             worker.server.owners.forEach((key, session) -> {
-                if (ErasedWills.covers(erasure, MqttTopicNames.SESSIONS, key)) {
+                if (erasure.erasesTopics()
+                        || keys.contains(ErasedKeys.hash(keys.salt(), ByteBuffer.wrap(Utils.utf8(key))))) {
                     session.onErasure(erasure);
                 }
             });
         }
-        if (worker.server.routes.topics().stream().anyMatch(erasure.scope()::contains)) {
-            unswept.add(erasure);
+    }
+
+    /** Delays no sweep. After a failure, the next one tries again. */
+    private void deleteUnusedWills(Census census) {
+        if (!census.partial && deleting.isDone()) {
+            long[] used = census.wills.build().sorted().toArray();
+            deleting = worker.wills.deleteUnused(id -> Arrays.binarySearch(used, id) >= 0, census.startMs);
         }
     }
 
-    private boolean hasErasedWill(SessionState state, List<Erasure> erasures) {
-        return state.will()
-                .filter(will -> erasures.stream()
-                        .anyMatch(erasure ->
-                                ErasedWills.cancels(erasure, worker.server.routes.topicOf(will.name()), will)))
-                .isPresent();
-    }
-
-    /** Also ends the session's connection, whose next write would restore the will. */
-    private CompletableFuture<Void> removeErasedWill(String key, List<Erasure> erasures) {
-        SessionStore store = worker.sessions;
-        return store.load(key)
-                .thenCompose(stored -> stored.state()
-                        .filter(state -> hasErasedWill(state, erasures))
-                        .map(state -> state.withEnd(
-                                0,
-                                false,
-                                state.connected() ? worker.runtime.wallMs() : state.sinceMs(),
-                                state.expirySeconds(),
-                                Optional.empty()))
-                        .map(rest -> store.write(stored, Optional.of(rest)).thenRun(() -> retry(key)))
-                        .orElseGet(Worker::done));
-    }
-
-    private CompletableFuture<Long> sweep(List<Erasure> erasures, Optional<KeyListPosition> after, long counted) {
+    private CompletableFuture<Void> sweep(Census census, Optional<KeyListPosition> after) {
         KeyListQuery query = new KeyListQuery(
                 MqttTopicNames.SESSIONS, new byte[0], after, KeyApis.MAX_LISTED_KEYS, true, PAGE_BYTES);
         return worker.keys(Access.NODE).list(query).thenCompose(page -> {
@@ -138,9 +135,8 @@ final class Sweeper {
             for (ListedKey listed : page.keys()) {
                 String key = Utils.utf8(listed.key());
                 SessionStore.decode(listed.latest().value()).ifPresent(state -> {
-                    if (hasErasedWill(state, erasures)) {
-                        checks.add(removeErasedWill(key, erasures));
-                    } else if (state.connected()
+                    state.will().ifPresent(will -> census.wills.add(will.id()));
+                    if (state.connected()
                             ? isOrphan(key, state)
                             : SessionStore.isExpired(state, worker.runtime.wallMs())) {
                         checks.add(check(key));
@@ -149,13 +145,14 @@ final class Sweeper {
                     }
                 });
             }
-            long count = counted + page.keys().size();
+            census.sessions += page.keys().size();
+            census.partial |= page.partial();
             // The pause keeps the stack flat, and lets the loop serve its connections.
             return page.next().isEmpty()
-                    ? (erasures.isEmpty() ? Worker.done() : Futures.all(checks)).thenApply(checked -> count)
+                    ? Worker.done()
                     : Futures.all(checks)
                             .thenCompose(checked -> worker.pause(1))
-                            .thenCompose(paused -> sweep(erasures, page.next(), count));
+                            .thenCompose(paused -> sweep(census, page.next()));
         });
     }
 

@@ -3,12 +3,14 @@ package io.braid.broker.mqtt;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.data.Sender;
+import io.braid.broker.reader.Page;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.writer.KeyReads;
 import io.braid.image.Acls;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyQuery;
@@ -45,6 +47,8 @@ final class Worker {
     final NodeRuntime runtime;
     final SessionStore sessions = new SessionStore(this);
     final MessageStore messages = new MessageStore(this);
+    final LatestRecords latest = new LatestRecords(this);
+    final Wills wills = new Wills(this);
     final Set<Connection> connections = new LinkedHashSet<>();
 
     private final ConcurrencyLimiter reads = new ConcurrencyLimiter(MAX_READS);
@@ -100,6 +104,30 @@ final class Worker {
         }
         TopicImage known = topics.get(name);
         return known != null ? known : topics.computeIfAbsent(name, any -> MqttTopics.find(image, name));
+    }
+
+    /** Returns the topic of a stored place, or its copy. */
+    Optional<TopicImage> topicOf(Source source) {
+        return image().topic(source.topic())
+                .filter(found -> found.id().equals(source.topicId())
+                        || (MqttTopics.isSame(found, source.topicId()) && source.partition() < found.partitionCount()));
+    }
+
+    /** Reads from a stored place. If the page lacks that record, it no longer exists. */
+    CompletableFuture<Page> read(Caller caller, TopicImage topic, Source source, int maxBytes) {
+        return services.reader()
+                .read(caller, loop, topic, source.partition(), Position.at(source.offset()), maxBytes)
+                .thenApply(page -> {
+                    // A log that lacks the record in a later epoch has lost it.
+                    if (page.next() <= source.offset()
+                            && page.nextPosition().hasEpoch()
+                            && page.nextPosition().epoch() <= source.epoch()
+                            && source.topicId().equals(topic.id())) {
+                        throw Reason.BUSY.because(
+                                "the leader of topic " + topic.name() + " is behind the session; reconnect");
+                    }
+                    return page;
+                });
     }
 
     TopicSettings settings(TopicImage topic) {

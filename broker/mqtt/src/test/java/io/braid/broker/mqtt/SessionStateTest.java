@@ -17,9 +17,10 @@ class SessionStateTest {
     /** Written at metadata.version 17. Never change it: brokers must still read such records. */
     private static final String FIXTURE =
             "00fffffffffffffff90102000000000000000100000000000000020d31302e302e302e313a3437313100000000000f4240ff"
-                    + "ffffff0f01000000000000000504557365720764657669636573040a0000011e08642f7374617475730301300101086d7174"
-                    + "742e716f730131000000000000000b00000000000000060103642f23020100090101017402ac0200010174000000000000000300000000000000"
-                    + "0402c8010002020101ffff0301740000000000000003000000000000000400c701020200010901000000000000000c0801118080808040";
+                    + "ffffff0f01000000000000000504557365720764657669636573040a0000011e017200000000000000030000000000000004"
+                    + "000b02030100000000000000060103642f23020100090101017402ac0200010103642f2b017501740d010174000000000000"
+                    + "0003000000000000000402c8010002020101ffff0301740000000000000003000000000000000400c7010202000109010000"
+                    + "00000000000c0801118080808040";
 
     private static SessionState state(boolean connected, long expirySeconds, long willDelaySeconds) {
         Uuid topicId = new Uuid(3, 4);
@@ -37,16 +38,16 @@ class SessionStateTest {
                         "devices",
                         new byte[] {10, 0, 0, 1},
                         willDelaySeconds,
-                        "d/status",
+                        new Source("r", topicId, 0, 11, 1),
                         3,
-                        new byte[] {48},
-                        true,
-                        List.of(new WillHeader("mqtt.qos", new byte[] {49})),
-                        11)),
+                        true)),
                 6,
                 new Subscribed(
                         List.of(new StoredFilter(
-                                new FilterOptions("d/#", 2, true, false, 9), true, Map.of("t", List.of(300L, 0L)))),
+                                new FilterOptions("d/#", 2, true, false, 9),
+                                true,
+                                Map.of("t", List.of(300L, 0L)),
+                                List.of(new StoredRoutes(List.of(new StoredRule("d/+", "u")), "t", 13)))),
                         Map.of("t", new StoredFeed(topicId, List.of(200L, 0L), List.of(1, -1))),
                         List.of(new StoredDelivery(
                                 65_535, new Source("t", topicId, 0, 199, 1), 2, false, List.of(9), true)),

@@ -121,7 +121,7 @@ class TopicFilterTest {
 
     @Test
     void aSubscriptionReadsTheTopicOfEachOfItsNames() {
-        Routes routes = new Routes(
+        Routes routes = Routes.of(
                 List.of(
                         new MqttKeys.Route("a/+/b", "first"),
                         new MqttKeys.Route("a/#", "second"),
@@ -129,15 +129,15 @@ class TopicFilterTest {
                 "rest");
 
         for (TopicFilter filter : FILTERS) {
-            assertThat(routes.topicsOf(filter))
+            assertThat(routes.within(filter).topics())
                     .containsAll(MATCHED.get(filter).stream()
                             .map(routes::topicOf)
                             .filter(topic -> !topic.isEmpty())
                             .distinct()
                             .toList());
         }
-        assertThat(routes.topicsOf(new TopicFilter("a/#"))).containsExactly("first", "second");
-        assertThat(routes.topicsOf(new TopicFilter("a/a/b"))).containsExactly("first");
-        assertThat(routes.topicsOf(new TopicFilter("b"))).isEmpty();
+        assertThat(routes.within(new TopicFilter("a/#")).topics()).containsExactly("first", "second");
+        assertThat(routes.within(new TopicFilter("a/a/b")).topics()).containsExactly("first");
+        assertThat(routes.within(new TopicFilter("b")).topics()).isEmpty();
     }
 }

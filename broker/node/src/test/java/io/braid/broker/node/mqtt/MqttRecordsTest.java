@@ -7,19 +7,24 @@ import static io.braid.broker.node.mqtt.Packets.persistent;
 import static io.braid.broker.node.mqtt.Packets.properties;
 import static io.braid.broker.node.mqtt.Packets.withWill;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.config.WillKeys;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.broker.node.mqtt.Device.Delivery;
+import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,9 +32,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -40,18 +47,20 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that MQTT messages are ordinary records, for Kafka clients, HTTP, schemas, retention and erasures. */
 class MqttRecordsTest extends MqttNodeCases {
     private static final String TOPIC = "mqtt.messages";
+    private static final String RETAINED = "__mqtt_retained." + TOPIC;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         startNode(
                 data,
                 "mqtt.routes",
-                "fleet/+/secret=,fleet/#=fleet,typed/#=typed,trimmed/#=trimmed,deleted/#=deleted,grown/#=grown,small/#=small",
+                "fleet/+/secret=,fleet/#=fleet,typed/#=typed,trimmed/#=trimmed,deleted/#=deleted,grown/#=grown,small/#=small,full/#=full",
                 "transaction.state.log.num.partitions",
                 "1");
         connect().disconnect(); // waits until the topics exist
@@ -64,6 +73,12 @@ class MqttRecordsTest extends MqttNodeCases {
 
     private static ProducerRecord<byte[], byte[]> record(String topic, String name, String value) {
         return new ProducerRecord<>(topic, name.getBytes(UTF_8), value.getBytes(UTF_8));
+    }
+
+    /** Disconnects after the search for retained messages, which the next connection would otherwise repeat. */
+    private static void leave(Device device, String prefix) throws IOException {
+        device.subscribe(prefix + "#").publish(prefix + "marker", "end").receiveUntilEnd();
+        device.disconnect();
     }
 
     private void administer(String method, String path, String json) throws Exception {
@@ -101,18 +116,11 @@ class MqttRecordsTest extends MqttNodeCases {
     void ownerOfASessionReplacesARetainedMessageFromItsFuture() throws Exception {
         Device device = connect(clean("future"))
                 .publish(message("future/state", "first").retained(true));
-        List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
-        try (var consumer = node.consumer();
-                var producer = node.producer()) {
-            consumer.assign(consumer.partitionsFor("__mqtt_retained." + TOPIC).stream()
-                    .map(one -> new TopicPartition(one.topic(), one.partition()))
-                    .toList());
-            Waits.await("the retained copy has arrived").until(() -> {
-                consumer.poll(Duration.ofMillis(50)).forEach(found::add);
-                found.removeIf(copy -> !new String(copy.key(), UTF_8).equals("future/state"));
-                return !found.isEmpty();
-            });
-            ConsumerRecord<byte[], byte[]> copy = found.get(0);
+        try (var producer = node.producer()) {
+            ConsumerRecord<byte[], byte[]> copy = records(RETAINED).stream()
+                    .filter(one -> text(one.key()).equals("future/state"))
+                    .findFirst()
+                    .orElseThrow();
             ByteBuffer.wrap(copy.headers().lastHeader("mqtt.session").value()).putLong(Long.BYTES, Long.MAX_VALUE);
             producer.send(new ProducerRecord<>(
                             copy.topic(), copy.partition(), copy.key(), copy.value(), copy.headers()))
@@ -288,7 +296,7 @@ class MqttRecordsTest extends MqttNodeCases {
 
     @Test
     void erasureRemovesTheHistoryTheRetainedMessageAndTheOfflineMessages() throws Exception {
-        connect(persistent("erased")).subscribe("erased/#").disconnect();
+        leave(connect(persistent("erased")), "erased/");
         Device publisher = connect()
                 .publish(message("erased/ann", "private").retained(true))
                 .publish(message("erased/bob", "kept").retained(true));
@@ -301,7 +309,7 @@ class MqttRecordsTest extends MqttNodeCases {
         assertThat(connect(persistent("erased")).receiveUntilEnd()).containsExactly("kept");
         assertThat(history(TOPIC, "erased/ann")).isEmpty();
         Waits.await("the retained copy is erased")
-                .until(() -> history("__mqtt_retained." + TOPIC, "erased/ann").isEmpty());
+                .until(() -> history(RETAINED, "erased/ann").isEmpty());
     }
 
     @ParameterizedTest
@@ -322,21 +330,196 @@ class MqttRecordsTest extends MqttNodeCases {
     }
 
     @Test
-    void erasureCancelsOnlyTheEarlierWillsOfItsNames() throws Exception {
+    void erasureCancelsOnlyTheEarlierWillsOfItsNamesAndRemovesTheirBytes() throws Exception {
         Device watcher = connect().subscribe("last/#");
-        Device connected = connect(withWill(persistent("last-a"), "last/a", "erased"));
-        Device leaving = connect(withWill(clean("last-b"), "last/b", "erased"));
+        connect(withWill(persistent("last-a"), "last/a", "private words")).disconnect();
+        Device connected = connect(withWill(persistent("last-a"), "last/a", "private words"));
+        Device leaving = connect(withWill(clean("last-b"), "last/b", "private words"));
         Device other = connect(withWill(clean("last-c"), "last/c", "end"));
 
         administer("POST", "/v1/erasures", "{'topic': '" + TOPIC + "', 'keys': ['last/a', 'last/b']}");
 
+        assertThat(List.of(records("__mqtt_sessions"), records(RETAINED)))
+                .flatMap(all -> all)
+                .map(record -> text(record.key()) + text(record.value()))
+                .anyMatch(text -> text.contains("last/c"))
+                .noneMatch(text -> text.matches("(?s).*(private words|last/a|last/b).*"));
         leaving.close();
-        connected.awaitClosed();
+        connected.close();
         connect(clean("last-b"));
         connect(withWill(persistent("last-a"), "last/a", "new")).close();
         assertThat(watcher.receive().payload()).isEqualTo("new");
         other.close();
         assertThat(watcher.receiveUntilEnd()).isEmpty();
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> records(String topic) {
+        return records(node, topic);
+    }
+
+    private static List<ConsumerRecord<byte[], byte[]>> records(TestNode from, String topic) {
+        List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
+        try (var consumer = from.consumer()) {
+            var ends = consumer.endOffsets(consumer.partitionsFor(topic).stream()
+                    .map(one -> new TopicPartition(topic, one.partition()))
+                    .toList());
+            consumer.assign(ends.keySet());
+            Waits.await("the consumer has read " + topic).until(() -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(found::add);
+                return ends.keySet().stream().allMatch(one -> consumer.position(one) >= ends.get(one));
+            });
+        }
+        return found;
+    }
+
+    private static String text(byte[] bytes) {
+        return bytes == null ? "" : new String(bytes, UTF_8);
+    }
+
+    @Test
+    void onlyTheOldMessagesOfEndedWillsAreDeleted(@TempDir Path data) throws Exception {
+        try (TestNode before = startRouting(data, "");
+                var producer = before.producer()) {
+            keep(new Device(before.mqttPort()))
+                    .connect(withWill(clean(""), "ended", "x"))
+                    .disconnect();
+            keep(new Device(before.mqttPort()))
+                    .connect(withWill(persistent("delayed"), "waiting", "x")
+                            .willProperties(number(MqttProperties.WILL_DELAY_INTERVAL, 3000)));
+            for (var will : records(before, RETAINED)) {
+                producer.send(new ProducerRecord<>(RETAINED, 0, 1L, will.key(), will.value()))
+                        .get();
+            }
+            keep(new Device(before.mqttPort()))
+                    .connect(withWill(clean(""), "recent", "x"))
+                    .disconnect();
+        }
+
+        try (TestNode after = startRouting(data, "")) {
+            Waits.await("the sweeper has deleted a will")
+                    .untilAsserted(() -> assertThat(records(after, RETAINED))
+                            .filteredOn(record -> record.value() == null)
+                            .map(record -> text(WillKeys.nameOf(record.key())))
+                            .containsOnly("ended"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 1", "lz4, 1", "gzip, 2000000"})
+    void onlyTheListenerNamesAnOwner(String codec, int valueBytes) throws Exception {
+        try (var producer = node.producer("compression.type", codec, "max.request.size", "4000000")) {
+            for (String topic : List.of("typed", TOPIC, "derived")) {
+                var record = record(topic, "forged", "1".repeat(topic.equals("typed") ? 1 : valueBytes));
+                record.headers().add("mqtt.owner", "device:other".getBytes(UTF_8));
+                Future<?> sent = producer.send(record);
+                if (topic.equals("derived")) {
+                    sent.get();
+                } else {
+                    assertThatThrownBy(sent::get).isInstanceOf(ExecutionException.class);
+                }
+            }
+        }
+        TestHttpClient.Reply reply = http.send(
+                "POST",
+                "/v1/topics/" + TOPIC + "/keys",
+                "{'key': 'forged', 'value': 'x', 'headers': {'mqtt.owner': 'device:other'}}");
+
+        assertThat(reply.text()).contains("only the MQTT listener may set the header mqtt.owner");
+        assertThat(history(TOPIC, "forged")).isEmpty();
+    }
+
+    @Test
+    void rejectedMessageIsNotRetained() throws Exception {
+        Device device = connect().publish(message("full/a", "kept").retained(true));
+        MqttProperties invalid = properties(new UserProperty("braid.deliver.after", "never"));
+
+        for (String name : List.of("full/a", "full/b")) {
+            assertThat(device.tryPublish(message(name, "invalid").retained(true).properties(invalid)))
+                    .isEqualTo(Packets.INVALID_PAYLOAD);
+        }
+        administer("PATCH", "/v1/quotas", "{'entity': {'topic-prefix': 'full'}, 'limits': {'stored_bytes': 1}}");
+        Waits.await("the quota applies").until(() -> device.tryPublish(message("full/c", "x")) != 0);
+        int copies = records("__mqtt_retained.full").size();
+        assertThat(device.tryPublish(message("full/a", "blocked").retained(true)))
+                .isGreaterThanOrEqualTo(Packets.FAILURE);
+
+        assertThat(records("__mqtt_retained.full")).hasSize(copies);
+        assertThat(device.subscribe("full/#", "done").publish("done", "end").receiveUntilEnd())
+                .containsExactly("kept");
+    }
+
+    @Test
+    void subscriptionDuringATransactionReceivesNoEarlierMessage() throws Exception {
+        try (var producer = node.producer("transactional.id", "open")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record(TOPIC, "other", "open")).get();
+            Device publisher = connect().publish("during", "earlier");
+            Device online = connect().subscribe("during");
+            connect(persistent("during")).subscribe("during").disconnect();
+            Device resumed = connect(persistent("during"));
+            publisher.publish("during", "later", "end");
+            producer.commitTransaction();
+
+            assertThat(online.receiveUntilEnd()).containsExactly("later");
+            assertThat(resumed.receiveUntilEnd()).containsExactly("later");
+        }
+    }
+
+    @Test
+    void messagesWithQos2ShareAppendsAndAreStoredOnce() throws Exception {
+        String[] payloads = IntStream.rangeClosed(1, 50).mapToObj(id -> "" + id).toArray(String[]::new);
+
+        assertThat(publishTogether(connect(persistent("burst")), "burst", payloads))
+                .containsOnly(0);
+
+        assertThat(history(TOPIC, "burst")).containsExactly(payloads);
+        assertThat(history(RETAINED, "burst")).hasSizeLessThan(25).endsWith("50");
+    }
+
+    /** Restores the session's record from before the append, as if its node had failed before the acknowledgments. */
+    @Test
+    void repeatedMessagesOfASharedAppendAreNotStoredAgain() throws Exception {
+        Device first = connect(persistent("again"));
+        assertThat(publishTogether(first, "again", "1", "2", "3")).containsOnly(0);
+        first.disconnect();
+        ConsumerRecord<byte[], byte[]> numbered = records("__mqtt_sessions").stream()
+                .filter(one -> text(one.key()).endsWith("/again"))
+                .toList()
+                .get(1);
+        try (var producer = node.producer()) {
+            producer.send(new ProducerRecord<>(numbered.topic(), numbered.key(), numbered.value()))
+                    .get();
+        }
+
+        assertThat(publishTogether(connect(persistent("again")), "again", "1", "2", "3"))
+                .containsOnly(0);
+
+        assertThat(history(TOPIC, "again")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void invalidMessageOfASharedAppendFailsAlone() throws Exception {
+        assertThat(publishTogether(connect(persistent("mixed")), "typed/m", "1", "x", "3"))
+                .containsExactly(0, Packets.INVALID_PAYLOAD, 0);
+
+        assertThat(history("typed", "typed/m")).containsExactly("1", "3");
+    }
+
+    /** Sends retained messages with QoS 2 in one write, and returns the codes of their PUBRECs. */
+    private static List<Integer> publishTogether(Device device, String name, String... payloads) throws IOException {
+        device.send(IntStream.range(0, payloads.length)
+                .mapToObj(i -> message(name, payloads[i])
+                        .qos(MqttQoS.EXACTLY_ONCE)
+                        .retained(true)
+                        .messageId(i + 1)
+                        .build())
+                .toArray(MqttMessage[]::new));
+        List<Integer> codes = new ArrayList<>();
+        while (codes.size() < payloads.length) {
+            codes.add(device.awaitReply(PUBREC, codes.size() + 1));
+        }
+        return codes;
     }
 
     @Test
@@ -367,19 +550,42 @@ class MqttRecordsTest extends MqttNodeCases {
                                 "old".getBytes(UTF_8)))
                         .get();
             }
+            leave(keep(new Device(before.mqttPort())).connect(persistent("moved")), "moved/");
             keep(new Device(before.mqttPort()))
-                    .connect(persistent("moved"))
-                    .subscribe("moved/#")
-                    .disconnect();
+                    .connect(clean(""))
+                    .publish("moved/a", "1", "2")
+                    .publish(message("moved/b", "retained").retained(true))
+                    .publish(message("moved/c", "deleted").retained(true));
         }
 
-        try (TestNode after = startRouting(data, "moved/#=second")) {
-            Device publisher =
-                    keep(new Device(after.mqttPort())).connect(clean("")).publish("moved/a", "offline");
+        try (TestNode after = startRouting(data, "moved/#=second");
+                var producer = after.producer()) {
+            Device fresh = keep(new Device(after.mqttPort())).connect(clean("")).subscribe("moved/#");
+            assertThat(List.of(fresh.receive(), fresh.receive()))
+                    .map(Delivery::payload)
+                    .containsExactly("retained", "deleted");
+            Device publisher = keep(new Device(after.mqttPort()))
+                    .connect(clean(""))
+                    .publish(message("moved/c", "").retained(true));
             Device resumed = keep(new Device(after.mqttPort())).connect(persistent("moved"));
             publisher.publish("moved/a", "end");
 
-            assertThat(resumed.receiveUntilEnd()).containsExactly("offline");
+            assertThat(resumed.receiveUntilEnd()).containsExactly("1", "2", "retained", "deleted", "");
+            producer.send(record("first", "moved/a", "from a broker with the former routes"))
+                    .get();
+            assertThat(resumed.receive().payload()).contains("former");
+            publisher.publish("moved/a", "end");
+            assertThat(fresh.receiveUntilEnd()).containsExactly("");
+            assertThat(fresh.receiveUntilEnd()).isEmpty();
+        }
+
+        try (TestNode back = startRouting(data, "moved/#=first")) {
+            assertThat(keep(new Device(back.mqttPort()))
+                            .connect(clean(""))
+                            .subscribe("moved/#")
+                            .publish("moved/a", "end")
+                            .receiveUntilEnd())
+                    .containsExactly("retained");
         }
     }
 
