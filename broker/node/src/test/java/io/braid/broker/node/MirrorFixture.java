@@ -8,7 +8,6 @@ import io.braid.broker.operator.AlterMirrorResponse;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.image.Promotion;
 import io.braid.image.TopicScope;
 import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoopGroup;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -47,10 +47,21 @@ public abstract class MirrorFixture {
 
     protected static void use(TestNode from, TestNode to) throws Exception {
         source = from;
-        target = to;
         sourceAdmin = source.admin();
-        targetAdmin = target.admin();
         group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        useTarget(to);
+    }
+
+    protected static void restartTarget(Callable<TestNode> start) throws Exception {
+        operator.close();
+        targetAdmin.close();
+        target.close();
+        useTarget(start.call());
+    }
+
+    private static void useTarget(TestNode to) throws Exception {
+        target = to;
+        targetAdmin = target.admin();
         operator = ProtocolClient.connect("127.0.0.1", target.port(), OperatorApis.CATALOG, group)
                 .get();
     }
@@ -109,7 +120,11 @@ public abstract class MirrorFixture {
     protected static List<String> promote(String link, boolean force) {
         long id = alter(AlterMirrorRequest.promote(link, TopicScope.ALL, force)).promotionId();
         return Waits.await(link + " is promoted")
-                .until(() -> status(link).promotion(id).orElseThrow(), Promotion::done)
+                .until(
+                        () -> status(link),
+                        status -> status.promotion(id).orElseThrow().done())
+                .promotion(id)
+                .orElseThrow()
                 .report();
     }
 }
