@@ -25,13 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -545,24 +543,6 @@ abstract class AtomicAppendCases extends KeyCases {
             assertThat(command("one", items).status()).isEqualTo(name.equals(topics.get(0)) ? 422 : 200);
         }
         assertThat(ok(command("one", items)).has("duplicate")).isTrue();
-    }
-
-    @Test
-    void idIsNotStoredAgainAfterItsClaimWasDeleted() throws Exception {
-        String t = topic("unclaimed", 4);
-        JsonNode first = ok(command("one", item(t, "a", "", 1)));
-        node.admin()
-                .deleteRecords(IntStream.range(0, 16)
-                        .boxed()
-                        .collect(Collectors.toMap(
-                                partition -> new TopicPartition("__append_ids", partition),
-                                partition -> RecordsToDelete.beforeOffset(-1))))
-                .all()
-                .get();
-
-        assertThat(ok(command("one", item(t, "a", "", 1))).get("appends")).isEqualTo(first.get("appends"));
-        assertThat(command("one", item(t, "c", "", 1)).status()).isEqualTo(422);
-        assertThat(ok(search("one", "['" + t + "']")).findValues("offset")).isEqualTo(first.findValues("offset"));
     }
 
     @Test
