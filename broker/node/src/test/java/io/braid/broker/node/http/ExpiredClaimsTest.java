@@ -2,6 +2,7 @@ package io.braid.broker.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.protocol.records.CommandId;
