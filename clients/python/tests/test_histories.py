@@ -93,7 +93,7 @@ def test_load_waits_for_an_open_transaction(client: Client, topic: str, proxy: P
 
 
 def test_keys_are_listed_in_order_across_pages(client: Client) -> None:
-    topic = new_topic(client, 3)
+    topic = new_topic(client, 3, {"key.index": "true", "key.partitioner": "murmur2", "max.message.bytes": "2000000"})
     keys = [f"a b+{i:04}" for i in range(1100)]
     client.request("POST", f"/v1/topics/{topic}/records", {"records": [{"key": key, "value": "old"} for key in [*keys, "a", "b"]]})
     client.append(topic, keys[0], "new")
@@ -101,7 +101,7 @@ def test_keys_are_listed_in_order_across_pages(client: Client) -> None:
     assert [one.latest and one.latest.value for one in client.keys(topic, prefix="a b+000", latest=True)] == ["new"] + ["old"] * 9
     client.append(topic, "b" * 600, "listed")
     assert [one.key for one in client.keys(topic, prefix="b")] == ["b", "b" * 600]
-    client.request("POST", f"/v1/topics/{topic}/records", {"records": [{"key": "b" * 33_000, "value": "unlisted"}]})
+    client.request("POST", f"/v1/topics/{topic}/records", {"records": [{"key": "b" * 1_100_000, "value": "unlisted"}]})
     with pytest.raises(IncompleteHistory, match="LISTING_PARTIAL"):
         list(client.keys(topic, prefix="b"))
     assert [one.key for one in client.keys(topic, prefix="b", allow_partial=True)] == ["b", "b" * 600]

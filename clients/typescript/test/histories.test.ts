@@ -79,7 +79,7 @@ test('a load waits for an open transaction', async context => {
 });
 
 test('listings and reads by header span pages', async () => {
-  const topic = await newTopic(3, { ...indexed, 'key.index.headers': 'customer' });
+  const topic = await newTopic(3, { ...indexed, 'key.index.headers': 'customer', 'max.message.bytes': '2000000' });
   const keys = Array.from({ length: 1100 }, (_, i) => `a b+${String(i).padStart(4, '0')}`);
   const records = [...keys.map(key => ({ key, value: 'old', headers: { customer: 'ann/x' } })), { key: 'a', value: '' }, { key: keys[0], value: 'new' }];
   await client.request('POST', `/v1/topics/${topic}/records`, { records });
@@ -88,6 +88,6 @@ test('listings and reads by header span pages', async () => {
   assert.deepEqual((await client.byHeader(topic, 'customer', 'ann/x')).records.map(record => String(record.key)).toSorted(), keys);
   await client.append({ topic, key: 'b'.repeat(600), values: ['listed'] });
   assert.deepEqual((await Array.fromAsync(client.keys(topic, { prefix: 'b' }))).map(one => one.key), ['b'.repeat(600)]);
-  await client.request('POST', `/v1/topics/${topic}/records`, { records: [{ key: 'b'.repeat(33_000), value: 'unlisted' }] });
+  await client.request('POST', `/v1/topics/${topic}/records`, { records: [{ key: 'b'.repeat(1_100_000), value: 'unlisted' }] });
   await assert.rejects(client.keys(topic, { prefix: 'b' }).next(), { code: 'LISTING_PARTIAL' });
 });
