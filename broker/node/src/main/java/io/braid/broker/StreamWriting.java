@@ -48,7 +48,7 @@ record StreamWriting(SharedWriter writer, StreamStore store) {
                 node.metadata()::image,
                 new ProducerIds(node.id(), node.metadata())::next,
                 claims::ensure,
-node.pools().topicReaders());
+                node.pools().topicReaders());
         StreamStore store = new StreamStore(
                 writer, node.metadata(), node.authorizer(), node.pools().topicReaders(), new Services(node, gateway));
         return new StreamWriting(writer, store);

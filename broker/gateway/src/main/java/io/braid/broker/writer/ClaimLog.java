@@ -93,10 +93,12 @@ record ClaimLog(
 
     CompletableFuture<Optional<Claim>> find(Sender from, CommandId id) {
         Sender node = SharedWriter.asNode(from);
-        return topic(from).thenCompose(topic -> writer.query(node, topic, partitionOf(id, topic), id.asVoid())
-                .thenCompose(result -> result.error() == CommandId.UNKNOWN
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : read(node, topic, partitionOf(id, topic), result).thenApply(Optional::of)));
+        return topic(from)
+                .thenCompose(topic -> writer.query(node, topic, partitionOf(id, topic), id.asVoid())
+                        .thenCompose(result -> result.error() == CommandId.UNKNOWN
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : read(node, topic, partitionOf(id, topic), result)
+                                        .thenApply(Optional::of)));
     }
 
     private CompletableFuture<Claim> read(Sender node, TopicImage topic, int partition, WriteResult found) {

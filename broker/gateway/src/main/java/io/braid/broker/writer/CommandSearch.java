@@ -37,7 +37,8 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
     private record Used(CommandId id, ClaimLog.Claim claim) {
         boolean mayBeIn(TopicImage topic) {
             return claim.lost()
-                    || claim.arbiters().stream().anyMatch(one -> one.topic().id().equals(topic.id()));
+                    || claim.arbiters().stream()
+                            .anyMatch(one -> one.topic().id().equals(topic.id()));
         }
     }
 
@@ -64,7 +65,8 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
             for (TopicImage topic : topics) {
                 if (used.isPresent() && used.get().mayBeIn(topic)) {
-                    done = done.thenCompose(earlier -> addPositions(topic, used.get().id(), found));
+                    done = done.thenCompose(
+                            earlier -> addPositions(topic, used.get().id(), found));
                 }
             }
             return done.thenApply(all -> found.stream()
@@ -96,7 +98,8 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return locate(id)
-                .thenCompose(found -> found.map(used -> compare(request, topics, used.id()).thenApply(Optional::of))
+                .thenCompose(found -> found.map(
+                                used -> compare(request, topics, used.id()).thenApply(Optional::of))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
@@ -142,9 +145,12 @@ public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             Optional<Used> used = Optional.of(new Used(next, claim.get()));
-            return hasCommand(claim.get(), next).thenCompose(stored -> stored
-                    ? CompletableFuture.completedFuture(used)
-                    : locate(next.next()).thenApply(later -> later.isEmpty() && claim.get().lost() ? used : later));
+            return hasCommand(claim.get(), next)
+                    .thenCompose(stored -> stored
+                            ? CompletableFuture.completedFuture(used)
+                            : locate(next.next())
+                                    .thenApply(later ->
+                                            later.isEmpty() && claim.get().lost() ? used : later));
         });
     }
 

@@ -58,7 +58,7 @@ class SharedWriterTest {
             () -> IMAGE,
             () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
             CompletableFuture::new,
-Runnable::run);
+            Runnable::run);
 
     @Test
     void onlyTheAppendsOfOneHostShareARequest() {

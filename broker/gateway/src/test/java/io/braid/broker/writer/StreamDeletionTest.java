@@ -57,7 +57,7 @@ class StreamDeletionTest implements MetadataSource, StreamStore.Node {
                 this::image,
                 CompletableFuture::new,
                 CompletableFuture::new,
-Runnable::run);
+                Runnable::run);
         Caller caller = new Caller(
                 Principal.ANONYMOUS, "HTTP", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "http");
         deletion = new StreamStore(writer, this, (user, operation, type, name) -> true, Runnable::run, this)

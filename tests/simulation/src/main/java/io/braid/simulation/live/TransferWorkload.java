@@ -32,7 +32,8 @@ public final class TransferWorkload extends Actor implements Workload {
                     "arbiter-ignored",
                     "a command with an id need not write to the id's arbiter",
                     "transfers",
-                    cluster -> Probes.skip("io.braid.broker.writer.CommandClaim.acquire", CompletableFuture.completedFuture(null))));
+                    cluster -> Probes.skip(
+                            "io.braid.broker.writer.CommandClaim.acquire", CompletableFuture.completedFuture(null))));
 
     static final String HISTORY = "accounts.history";
     static final String TABLE = "accounts.table";

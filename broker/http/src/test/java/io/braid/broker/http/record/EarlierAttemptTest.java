@@ -90,7 +90,7 @@ class EarlierAttemptTest {
                 () -> IMAGE,
                 () -> CompletableFuture.completedFuture(OptionalLong.of(1)),
                 CompletableFuture::new,
-Runnable::run);
+                Runnable::run);
         List<NewRecord> records = IntStream.range(0, keys)
                 .mapToObj(i -> new NewRecord(OptionalInt.empty(), new SimpleRecord(("k" + i).getBytes(UTF_8), null)))
                 .toList();

@@ -67,7 +67,7 @@ class RecordWritingTest {
             () -> ClusterImage.EMPTY,
             () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
             CompletableFuture::new,
-Runnable::run);
+            Runnable::run);
 
     @ParameterizedTest
     @EnumSource(names = {"BROKER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER"})

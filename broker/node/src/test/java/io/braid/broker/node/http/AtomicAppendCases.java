@@ -320,9 +320,11 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(append(item(t, "a", before, 2)).status()).isEqualTo(412);
         Waits.await("the erasure is complete")
                 .until(() -> ok(http.get(receipt)).get("state").asText().equals("complete"));
-        assertThat(append(item(t, "a", before, 3), item(t, "c", "", 3)).status()).isEqualTo(412);
+        assertThat(append(item(t, "a", before, 3), item(t, "c", "", 3)).status())
+                .isEqualTo(412);
 
-        ok(append(item(t, "a", current(t, "a") + ", 'ifLastErasure': " + load(t, "a").get("lastErasure"), 4)));
+        ok(append(item(
+                t, "a", current(t, "a") + ", 'ifLastErasure': " + load(t, "a").get("lastErasure"), 4)));
         assertThat(history(t, "a")).containsExactly("4");
         for (String invalid : List.of("'ifLastErasure': 0", current(t, "a") + ", 'ifLastErasure': -1")) {
             assertThat(append(item(t, "a", invalid, 5)).text()).contains("ifLastErasure");
@@ -526,7 +528,8 @@ abstract class AtomicAppendCases extends KeyCases {
         }
         assertThat(history(one, "a").size() + history(other, "a").size()).isEqualTo(8);
 
-        assertThat(command("rejected", item(one, "c", "'ifExists': true", 2)).status()).isEqualTo(412);
+        assertThat(command("rejected", item(one, "c", "'ifExists': true", 2)).status())
+                .isEqualTo(412);
         ok(command("rejected", item(other, "c", "", 2)));
         assertThat(command("rejected", item(one, "c", "", 2)).status()).isEqualTo(422);
     }

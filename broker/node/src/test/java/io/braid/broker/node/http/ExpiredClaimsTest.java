@@ -25,15 +25,21 @@ class ExpiredClaimsTest {
 
             String claims = "/v1/topics/" + CommandId.CLAIMS_TOPIC;
             assertThat(http.get(claims + "/records").json().get("records")).hasSize(1);
-            assertThat(http.send("PATCH", claims, "{'settings': {'retention.ms': '1'}}").status())
+            assertThat(http.send("PATCH", claims, "{'settings': {'retention.ms': '1'}}")
+                            .status())
                     .isEqualTo(204);
             Waits.await("the claim is deleted")
-                    .until(() -> http.get(claims + "/records").json().get("records").isEmpty());
+                    .until(() ->
+                            http.get(claims + "/records").json().get("records").isEmpty());
 
-            assertThat(http.post("/v1/append", append, ID, "x").json().has("duplicate")).isTrue();
-            assertThat(http.post("/v1/append", append.replace("one", "other"), ID, "x").status())
+            assertThat(http.post("/v1/append", append, ID, "x").json().has("duplicate"))
+                    .isTrue();
+            assertThat(http.post("/v1/append", append.replace("one", "other"), ID, "x")
+                            .status())
                     .isEqualTo(422);
-            assertThat(http.post("/v1/append/search", "{'topics': ['one']}", ID, "x").json().get("positions"))
+            assertThat(http.post("/v1/append/search", "{'topics': ['one']}", ID, "x")
+                            .json()
+                            .get("positions"))
                     .hasSize(1);
         }
     }
