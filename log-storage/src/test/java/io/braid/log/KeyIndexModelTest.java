@@ -271,7 +271,8 @@ class KeyIndexModelTest {
                     assertThat(Collections.binarySearch(listed, KeyTerms.of(bytes), Arrays::compareUnsigned) >= 0)
                             .as("%s is listed", key.getKey())
                             .isTrue();
-                    assertThat(lookup.keyOf(KeyTerms.of(bytes), (storedAs, at) -> null)).isEqualTo(bytes);
+                    assertThat(lookup.keyOf(KeyTerms.of(bytes), (storedAs, at) -> null))
+                            .isEqualTo(bytes);
                 }
                 PartitionState state = replica.log()
                         .tableSnapshot()

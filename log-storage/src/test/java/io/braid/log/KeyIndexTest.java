@@ -497,7 +497,8 @@ class KeyIndexTest extends CompactedLog {
             assertThat(lookup.partitions(bytes("k7"))).containsExactly(0, PartitionKey.FIRST_MOVED);
             assertThat(KeyedLog.all(lookup.keys(bytes("k29"), bytes("k298"))))
                     .containsExactly(bytes("k298"), bytes("k299"));
-            assertThat(lookup.keyOf(lookup.keys(bytes("l"), bytes("l")).next(), (storedAs, at) -> null)).isEqualTo(bytes("long".repeat(200)));
+            assertThat(lookup.keyOf(lookup.keys(bytes("l"), bytes("l")).next(), (storedAs, at) -> null))
+                    .isEqualTo(bytes("long".repeat(200)));
         }
         assertThat(offsets(TOPIC, "k7")).containsExactly(7L, 301L);
         assertThat(offsets(TOPIC, "long".repeat(200))).containsExactly(300L);

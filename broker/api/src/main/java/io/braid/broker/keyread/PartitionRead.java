@@ -120,7 +120,8 @@ final class PartitionRead extends ResolvedPartition {
                 return null;
             }
         };
-        return view().withBatch(offset, snapshot.lastStableOffset(), PartitionView.MAY_BLOCK, work.sliceStartNs(), search);
+        return view().withBatch(
+                        offset, snapshot.lastStableOffset(), PartitionView.MAY_BLOCK, work.sliceStartNs(), search);
     }
 
     /** Returns the last range of lost records that starts below an offset. Any key may have had records there. */

@@ -275,9 +275,7 @@ public final class Appends {
             }
             shards.append(tasks);
             for (PartitionProduce p : byKey) {
-                p.append()
-                        .sentBy(call.caller().principal())
-                        .fencedBy(MetadataFence.of(validated, p.shardId(), image));
+                p.append().sentBy(call.caller().principal()).fencedBy(MetadataFence.of(validated, p.shardId(), image));
                 TopicImage topic = validated.topic(p.topicId()).orElseThrow();
                 LongSupplier lastErasure = () -> image.get().erasures().lastOfKeys(topic);
                 p.append().conditions().keys().forEach(check -> check.observeErasures(lastErasure));

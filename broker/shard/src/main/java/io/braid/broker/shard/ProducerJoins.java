@@ -88,7 +88,10 @@ final class ProducerJoins {
     }
 
     private static boolean involvesMove(AppendTask task) {
-        return isHandover(task) || task.appends().stream().anyMatch(append -> append instanceof FencedAppend fenced && fenced.relocation().isPresent());
+        return isHandover(task)
+                || task.appends().stream()
+                        .anyMatch(append -> append instanceof FencedAppend fenced
+                                && fenced.relocation().isPresent());
     }
 
     private static boolean isHandover(AppendTask task) {

@@ -1,8 +1,8 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.FetchInterest;
-import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;

@@ -17,7 +17,12 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record AppendItem(
-        String topic, byte[] key, Optional<KeyVersion> ifVersion, Optional<Boolean> ifExists, OptionalLong ifLastErasure, List<NewRecord> records) {
+        String topic,
+        byte[] key,
+        Optional<KeyVersion> ifVersion,
+        Optional<Boolean> ifExists,
+        OptionalLong ifLastErasure,
+        List<NewRecord> records) {
     /** Accepts a version with or without the quotes of an ETag. */
     static KeyVersion version(String text, String fieldPath) {
         boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");

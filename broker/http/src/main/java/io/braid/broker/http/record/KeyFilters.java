@@ -38,9 +38,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
 
     /** Returns the bytes of every matching key that names no schema, unless the filter matches several. */
     Optional<byte[]> storedKey() {
-        return query.filter()
-                .exactKey()
-                .filter(key -> decoder.display().showsStoredKeys());
+        return query.filter().exactKey().filter(key -> decoder.display().showsStoredKeys());
     }
 
     /** Returns the partition that has all matching records, if the topic guarantees one and the start is valid there. */

@@ -134,7 +134,12 @@ record KeyRoutes(
     }
 
     private KeyReading reading(Call call, TopicImage topic) {
-        return new KeyReading(call, topic, RecordDecoder.of(call, schemas), readings, cluster.image().erasures().lastOfKeys(topic));
+        return new KeyReading(
+                call,
+                topic,
+                RecordDecoder.of(call, schemas),
+                readings,
+                cluster.image().erasures().lastOfKeys(topic));
     }
 
     private CompletableFuture<Response> append(Call call) {

@@ -112,8 +112,9 @@ final class PartitionFeed implements EventFeed {
             }
             positions.put(page.partition(), page.nextPosition());
             EventChunk chunk = new EventChunk(query);
-            chunk.addEvents(
-                    page.encoded(query.erasures().appendTo(format), same -> encode(same, positions, true).toByteArray()));
+            chunk.addEvents(page.encoded(
+                    query.erasures().appendTo(format),
+                    same -> encode(same, positions, true).toByteArray()));
             return chunk;
         };
         // The charge covers the page and then its events, which escaping can double.

@@ -184,7 +184,7 @@ record RecordQuery(
                 last,
                 wholeValues,
                 epochs -> new CursorEpochs(call.client(), cluster, topic, epochs),
-(key, mark) -> new ErasureNotices(topic, key, mark, image));
+                (key, mark) -> new ErasureNotices(topic, key, mark, image));
     }
 
     /** Rejects the parameters that are invalid for any topic, except for the partitions. */
@@ -198,7 +198,7 @@ record RecordQuery(
                 last,
                 true,
                 epochs -> null,
-(key, mark) -> null);
+                (key, mark) -> null);
     }
 
     private static RecordQuery parse(
@@ -209,7 +209,7 @@ record RecordQuery(
             Optional<String> last,
             boolean wholeValues,
             Function<Map<Integer, Integer>, CursorEpochs> checker,
-BiFunction<Optional<byte[]>, Long, ErasureNotices> notices) {
+            BiFunction<Optional<byte[]>, Long, ErasureNotices> notices) {
         Query query = call.query();
         RecordFilter filter = RecordFilter.of(query);
         String given = last.orElseGet(() -> query.text("from", "earliest"));
@@ -238,13 +238,14 @@ BiFunction<Optional<byte[]>, Long, ErasureNotices> notices) {
             case TOPIC, BEGINNING, HISTORY -> inTopic.get();
         };
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
-        Optional<byte[]> storedKey = filter.exactKey().filter(key -> RecordDisplay.of(query).showsStoredKeys());
+        Optional<byte[]> storedKey =
+                filter.exactKey().filter(key -> RecordDisplay.of(query).showsStoredKeys());
         return new RecordQuery(
                 partitions,
                 start,
                 tag,
                 checker.apply(start.cursor().epochs()),
-notices.apply(storedKey, knownErasure(start, form, cursor, given)),
+                notices.apply(storedKey, knownErasure(start, form, cursor, given)),
                 filter,
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
@@ -274,12 +275,34 @@ notices.apply(storedKey, knownErasure(start, form, cursor, given)),
     /** Returns this query as the continuation of a stream. */
     RecordQuery continuing(RecordQuery earlier) {
         return new RecordQuery(
-                selection, start, tag, epochs, earlier.erasures, filter, format, limit, maxBytes, maxValue, until, startWarning);
+                selection,
+                start,
+                tag,
+                epochs,
+                earlier.erasures,
+                filter,
+                format,
+                limit,
+                maxBytes,
+                maxValue,
+                until,
+                startWarning);
     }
 
     RecordQuery withStartWarning(ScanWarning warning) {
         return new RecordQuery(
-                selection, start, tag, epochs, erasures, filter, format, limit, maxBytes, maxValue, until, Optional.of(warning));
+                selection,
+                start,
+                tag,
+                epochs,
+                erasures,
+                filter,
+                format,
+                limit,
+                maxBytes,
+                maxValue,
+                until,
+                Optional.of(warning));
     }
 
     RecordQuery inPartition(int partition) {
@@ -291,7 +314,18 @@ notices.apply(storedKey, knownErasure(start, form, cursor, given)),
 
     private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {
         return new RecordQuery(
-                partitions, from, tag, checked, erasures, filter, format, limit, maxBytes, maxValue, until, startWarning);
+                partitions,
+                from,
+                tag,
+                checked,
+                erasures,
+                filter,
+                format,
+                limit,
+                maxBytes,
+                maxValue,
+                until,
+                startWarning);
     }
 
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */

@@ -134,7 +134,8 @@ record RecordStreams(
                 .offLoop(() -> openFeed(
                         call,
                         source,
-                        confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications).continuing(query)),
+                        confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)
+                                .continuing(query)),
                         decoder));
         CompletableFuture<Opened> opening = new StartWarnings(call, cluster, source, query)
                 .run()

@@ -232,7 +232,8 @@ abstract class KeyFollowCases extends KeyCases {
         }
         append(topic, "newer");
         for (String warned : List.of(id, page.get("cursor").asText())) {
-            assertThat(ok(http.get(records + "?from=" + warned)).has("warnings")).isFalse();
+            assertThat(ok(http.get(records + "?from=" + warned)).has("warnings"))
+                    .isFalse();
             try (var resumed = new RecordStreamFollower(http, records, warned)) {
                 awaitValues(resumed, "newer");
             }

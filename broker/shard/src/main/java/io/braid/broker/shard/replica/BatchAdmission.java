@@ -13,7 +13,8 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
                 || (append instanceof FencedAppend fenced && fenced.isFenced(leader.leaderEpoch()))
                 || (!append.isCopy() && !replica.isWritable(append.topicId(), append.partition()))) {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if ((append instanceof FencedAppend fenced && fenced.isTopicDeleted()) || replica.isDying(append.topicId())) {
+        } else if ((append instanceof FencedAppend fenced && fenced.isTopicDeleted())
+                || replica.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
         } else if (append instanceof ClientAppend sent && sent.awaitsRestore()) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
