@@ -83,7 +83,7 @@ abstract class KeyAppendCases extends KeyCases {
                 .POST(HttpRequest.BodyPublishers.ofString("{\"value\": 1}"))
                 .build();
 
-        var replies = IntStream.range(0, 200)
+        var replies = IntStream.range(0, 100) // the node admits 128 requests at once
                 .mapToObj(i -> http.client().sendAsync(append, HttpResponse.BodyHandlers.ofString()))
                 .toList();
 
@@ -91,7 +91,7 @@ abstract class KeyAppendCases extends KeyCases {
                 .allSatisfy(reply -> assertThat(reply.join().statusCode())
                         .as(reply.join().body())
                         .isEqualTo(200));
-        assertThat(values(key)).hasSize(201);
+        assertThat(values(key)).hasSize(101);
     }
 
     private Reply postAs(String producer, int sequence, String path, String body, String... condition)
