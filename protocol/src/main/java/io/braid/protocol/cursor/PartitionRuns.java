@@ -16,7 +16,7 @@ public final class PartitionRuns {
 
     private PartitionRuns() {}
 
-    /** @param numbers in the order of their partitions */
+    /** Requires the numbers in the order of their partitions. */
     public static byte[] pack(Map<Integer, ? extends Number> numbers) {
         int[] partitions = new int[numbers.size()];
         long[] values = new long[partitions.length];
@@ -43,7 +43,7 @@ public final class PartitionRuns {
         return out.toByteArray();
     }
 
-    /** @throws MalformedException if the bytes are invalid, or have a negative number or too many partitions */
+    /** Throws {@link MalformedException} if the bytes are invalid, or have a negative number or too many partitions. */
     public static PartitionMap<Long> unpack(byte[] runs, int maxPartitions) {
         PartitionMap.Builder<Long> numbers = new PartitionMap.Builder<>(0);
         ByteReader in = new ByteReader(runs);
