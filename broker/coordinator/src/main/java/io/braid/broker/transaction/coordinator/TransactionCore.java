@@ -149,8 +149,10 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return state.updatedMs() + Math.min(config.idExpirationMs(), DeadlineHeap.NEVER - state.updatedMs());
     }
 
+    /** Keeps the deadline of deferred markers, which the frequent retries of a command would otherwise postpone forever. */
     private void removeIfCommandExpired(TransactionContext context, String id) {
-        if (CommandId.isCommand(id)) {
+        if (CommandId.isCommand(id)
+                && states.get(id).filter(state -> !state.deferred().isEmpty()).isEmpty()) {
             deadlines.cancel(id);
             removeIfExpired(context, id);
         }

@@ -11,6 +11,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -130,6 +131,28 @@ class UnavailableShardTest {
         driver.acknowledgeMarkers();
         driver.advance(driver.config.expirationIntervalMs());
         assertThat(driver.core.state().keys()).isEmpty();
+    }
+
+    @Test
+    void retriesOfACommandDoNotPostponeItsDeferredMarker() {
+        String id = CommandId.of(7, 0).transactionalId();
+        driver.image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER);
+        ProducerIdentity first = driver.init(id).response;
+        driver.add(id, first, LOST);
+        driver.end(id, first, false, false);
+        retryInVain(OpenTransaction.DEFER_AFTER_MS + 3000);
+        assertThat(driver.state(id).deferred()).isNotEmpty();
+
+        for (int attempt = 0; attempt < 20; attempt++) {
+            ProducerIdentity retry = driver.init(id).response;
+            driver.add(id, retry, HEALTHY);
+            driver.end(id, retry, false, false);
+            driver.acknowledgeMarkers();
+            driver.advance(100);
+        }
+
+        assertThat(driver.core.state().get(id).filter(state -> !state.deferred().isEmpty()))
+                .isEmpty();
     }
 
     @Test
