@@ -110,7 +110,9 @@ class ProduceAndConsumeTest {
 
     @Test
     void keysAreListedAndHeadersAreReadWithAndWithoutAnIndex() {
-        run("", "topics create listed --config key.index=true --config key.index.headers=h");
+        run(
+                "",
+                "topics create listed --config key.index=true --config key.index.headers=h --config max.message.bytes=2000000");
         run("b:1\nab:2\n", "produce listed --key-separator : --header h=x --header g=x");
         run("a:3\nb:4\n", "produce listed --key-separator : --header h=y");
 
@@ -129,7 +131,9 @@ class ProduceAndConsumeTest {
         run("k".repeat(513) + ":5\n", "produce listed --key-separator :");
         run("m".repeat(40_000) + ":6\n", "produce listed --key-separator :");
         assertThat(run("", "topics keys listed --prefix k").out()).isEqualTo("k".repeat(513) + "\n");
-        assertThat(run("", "topics keys listed").err()).contains("a key above 32 KiB");
+        assertThat(run("", "topics keys listed --prefix m").out()).isEqualTo("m".repeat(40_000) + "\n");
+        run("n".repeat(1_100_000) + ":7\n", "produce listed --key-separator :");
+        assertThat(run("", "topics keys listed").err()).contains("a key above 1 MiB");
     }
 
     @Test

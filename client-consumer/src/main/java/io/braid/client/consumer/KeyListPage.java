@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param keys those whose latest committed record is not a tombstone
  * @param latest the latest record of each key, or empty without {@link KeyListOptions#withLatest}
  * @param next the input of {@link KeyListOptions#after}, unless the listing has ended. Continue even after a short or empty page
- * @param partial whether keys may be missing, because a shard has lost records, or a key with the prefix exceeds 32 KiB
+ * @param partial whether keys may be missing, because a shard has lost records, or a key with the prefix exceeds 1 MiB
  */
 public record KeyListPage<K, V>(
         List<K> keys, List<ConsumerRecord<K, V>> latest, Optional<String> next, boolean partial) {

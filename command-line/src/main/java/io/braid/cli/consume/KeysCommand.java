@@ -99,7 +99,7 @@ public final class KeysCommand extends ClientCommand {
         if (partial) {
             fail(
                     "keys may be missing, because topic " + topic
-                            + " has a key above 32 KiB in the listed range, or a shard has lost records; see braid health, or print all keys with braid consume");
+                            + " has a key above 1 MiB in the listed range, or a shard has lost records; see braid health, or print all keys with braid consume");
         }
     }
 
