@@ -57,6 +57,12 @@ public record Append(
         return new Append(topic, partition, records, other, expectedEnd, expectedEpoch, expectedVersion, keys);
     }
 
+    /** Returns an append that the leader validates like this one, but never stores. If it is valid, its result has an end offset. */
+    public Append rehearsal() {
+        return new Append(
+                topic, partition, records, change, OptionalLong.of(Long.MAX_VALUE), -1, expectedVersion, keys);
+    }
+
     Append requiring(List<KeyRequirement> others) {
         return new Append(topic, partition, records, change, expectedEnd, expectedEpoch, expectedVersion, others);
     }

@@ -8,12 +8,14 @@ import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.writer.Append;
 import io.braid.broker.writer.SharedWriter;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.records.CommandId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -22,6 +24,9 @@ import org.apache.kafka.common.utils.Utils;
 /** Appends messages, and maintains the retained ones. Owned by its worker's loop. */
 final class MessageStore {
     private static final List<String> RESERVED = List.of("$SYS", "$share");
+
+    /** Starts the names of the headers that a leader validates. */
+    private static final String BROKER_HEADERS = "braid.";
 
     /** A record for a topic, and whether it is also retained. */
     record Entry(SimpleRecord record, boolean retain) {}
@@ -81,13 +86,9 @@ final class MessageStore {
         }
         boolean sharesId = id.isPresent() && entries.size() > 1;
         List<RetainedStore.Copy> copies = new ArrayList<>();
-        if (mayReject(topic, records)) {
-            return sharesId
-                    ? CompletableFuture.failedFuture(Reason.NOT_ACCEPTED.because("each message needs its own id"))
-                    : append(from, append, id).thenCompose(stored -> retain(topic, entries, id, origin, copies));
-        }
         // A subscription that starts between the two appends still receives the message if the retained copy is first.
-        return retain(topic, entries, sharesId ? Optional.empty() : id, origin, copies)
+        return (mayReject(topic, records) ? rehearse(from, append) : Worker.done())
+                .thenCompose(valid -> retain(topic, entries, sharesId ? Optional.empty() : id, origin, copies))
                 .thenCompose(replaced -> append(from, append, id))
                 .exceptionallyCompose(
                         failure -> (Rejection.of(failure).isTemporary() ? Worker.done() : retained.undo(copies))
@@ -113,16 +114,28 @@ final class MessageStore {
                 : new SimpleRecord(record.timestamp(), record.key(), null, record.headers());
     }
 
+    private CompletableFuture<Void> rehearse(Sender from, Append append) {
+        return send(from, append.rehearsal(), Optional.empty()).thenAccept(result -> {
+            if (result.stream().isPresent() || result.endOffset().isEmpty()) {
+                check(result);
+            }
+        });
+    }
+
     private boolean mayReject(TopicImage topic, List<SimpleRecord> records) {
         TopicSettings settings = worker.settings(topic);
         return !topic.isWritable()
+                || StreamSettings.isStream(topic)
                 || worker.services
                         .storage()
                         .writeBlock(worker.image(), topic.name())
                         .isPresent()
                 || settings.keySchema().validation() != SchemaValidation.NONE
                 || settings.valueSchema().validation() != SchemaValidation.NONE
-                || DefaultRecordBatch.sizeInBytes(records) > settings.maxMessageBytes();
+                || DefaultRecordBatch.sizeInBytes(records) > settings.maxMessageBytes()
+                || records.stream()
+                        .flatMap(record -> Stream.of(record.headers()))
+                        .anyMatch(header -> header.key().startsWith(BROKER_HEADERS));
     }
 
     private CompletableFuture<Void> retain(

@@ -19,9 +19,11 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.broker.node.mqtt.Device.Delivery;
 import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.io.IOException;
@@ -439,13 +441,33 @@ class MqttRecordsTest extends MqttNodeCases {
         }
         administer("PATCH", "/v1/quotas", "{'entity': {'topic-prefix': 'full'}, 'limits': {'stored_bytes': 1}}");
         Waits.await("the quota applies").until(() -> device.tryPublish(message("full/c", "x")) != 0);
-        int copies = records("__mqtt_retained.full").size();
         assertThat(device.tryPublish(message("full/a", "blocked").retained(true)))
                 .isGreaterThanOrEqualTo(Packets.FAILURE);
 
-        assertThat(records("__mqtt_retained.full")).hasSize(copies);
+        assertThat(records("__mqtt_retained.full"))
+                .map(copy -> text(copy.value()))
+                .containsExactly("kept");
         assertThat(device.subscribe("full/#", "done").publish("done", "end").receiveUntilEnd())
                 .containsExactly("kept");
+    }
+
+    @Test
+    void subscriptionDuringAValidatedRetainedMessageReceivesIt() throws Exception {
+        Device publisher = connect();
+        Device subscriber = connect();
+        for (int i = 0; i < 50; i++) {
+            String name = "typed/race/" + i;
+            MqttPublishMessage retained = message(name, "1").retained(true).build();
+            int packetId = retained.variableHeader().packetId();
+            publisher.send(retained);
+            subscriber.subscribe(name);
+            assertThat(publisher.awaitReply(MqttMessageType.PUBACK, packetId)).isZero();
+            publisher.publish(name, "2");
+
+            assertThat(subscriber.receive().payload()).isEqualTo("1");
+            Waits.await("the later message arrives")
+                    .until(() -> subscriber.receive().payload().equals("2"));
+        }
     }
 
     @Test
