@@ -14,6 +14,7 @@ import io.braid.broker.keyread.LeaderProof;
 import io.braid.broker.keyread.ReadKeysHandler;
 import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.mqtt.MqttServer;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
 import io.braid.broker.offset.ListOffsetsHandler;
@@ -81,7 +82,7 @@ final class DataRole implements Component {
                 node.id(),
                 node.shards(),
                 node.metadata(),
-                new ConfiguredTopicRules(node.topicSettings(), stored),
+                new ConfiguredTopicRules(node.topicSettings(), stored, MqttServer.OWNER_HEADER),
                 Optional.of(new SchemaValidator(
                         node.schemas().parsed()::get,
                         node.schemas()::catchUp,

@@ -74,7 +74,7 @@ public final class Appends {
     private final LogLimiter warnings = new LogLimiter(WARNING_INTERVAL_NS);
 
     /**
-     * @param schemas empty to skip the validation of schemas and delays
+     * @param schemas empty to skip the validation of schemas and headers
      * @param checkers a bounded pool for validation that must decompress batches or parse payloads
      */
     public Appends(
@@ -101,7 +101,7 @@ public final class Appends {
         this.keys = keys;
     }
 
-    /** Returns an instance for dead letters, which their sender authorizes. Schemas and delays are not validated, because a rejection would block their queue. */
+    /** Returns an instance for dead letters, which their sender authorizes. Schemas and headers are not validated, because a rejection would block their queue. */
     public Appends forDeadLetters() {
         return new Appends(
                 brokerId,
@@ -359,10 +359,7 @@ public final class Appends {
             for (TopicProduce topic : topics) {
                 for (PartitionProduce p : topic.partitions()) {
                     p.check(options, nowMs);
-                    if (p.hasOwner() && router.schemas().isPresent()) { // a dead letter keeps its headers
-                        OwnerHeader.problem(call.caller(), validated, topic.name())
-                                .ifPresent(problem -> p.reject(Errors.INVALID_RECORD, problem));
-                    }
+                    p.checkReserved(call.caller(), validated, topic.name());
                     if (p.isMisplaced()) {
                         warnOfMisplacedKey(call, p);
                     }

@@ -14,6 +14,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
  *     (max.decompressed.message.bytes)
  * @param maxDelayMs the longest delay that a header may request, or {@link #UNCHECKED}
+ * @param reserved null if any writer may set any header
  * @param schemas null, except in the copy for one request to a topic with schema validation
  * @param keys null, except in the copy for one batch whose keys must be read
  */
@@ -26,6 +27,7 @@ public record BatchRules(
         CompressionType codec,
         int maxRecordBytes,
         long maxDelayMs,
+        ReservedHeader reserved,
         SchemaCheck schemas,
         KeyScan.Rules keys) {
 
@@ -34,19 +36,20 @@ public record BatchRules(
 
     static final long UNCHECKED = -1;
 
-    BatchRules withAnyDelay() {
-        return with(UNCHECKED, schemas, keys);
+    /** Returns the rules for copies of stored records, which keep their headers. */
+    BatchRules withAnyHeaders() {
+        return with(UNCHECKED, null, schemas, keys);
     }
 
     BatchRules with(SchemaCheck check) {
-        return with(maxDelayMs, check, keys);
+        return with(maxDelayMs, reserved, check, keys);
     }
 
     BatchRules with(KeyScan.Rules keyRules) {
-        return with(maxDelayMs, schemas, keyRules);
+        return with(maxDelayMs, reserved, schemas, keyRules);
     }
 
-    private BatchRules with(long delayMs, SchemaCheck check, KeyScan.Rules keyRules) {
+    private BatchRules with(long delayMs, ReservedHeader header, SchemaCheck check, KeyScan.Rules keyRules) {
         return new BatchRules(
                 maxBatchBytes,
                 logAppendTime,
@@ -56,6 +59,7 @@ public record BatchRules(
                 codec,
                 maxRecordBytes,
                 delayMs,
+                header,
                 check,
                 keyRules);
     }

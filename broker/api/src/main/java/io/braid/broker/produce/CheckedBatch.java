@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param batch the batch to append, either a slice of the request or a re-encoded copy; null after an error
  * @param logAppendTimeMs the timestamp that the broker set, or -1
  * @param keys null unless the rules required reading the keys
- * @param hasOwner whether a record has the {@link OwnerHeader}
+ * @param hasReserved whether a record has the rules' {@link ReservedHeader}
  */
 record CheckedBatch(
         Errors error,
@@ -22,7 +22,7 @@ record CheckedBatch(
         ByteBuffer batch,
         long logAppendTimeMs,
         KeyScan keys,
-        boolean hasOwner) {
+        boolean hasReserved) {
     /**
      * An invalid record.
      *
@@ -41,7 +41,7 @@ record CheckedBatch(
 
     static CheckedBatch accepted(ByteBuffer batch, long logAppendTimeMs, RecordScan records) {
         return new CheckedBatch(
-                Errors.NONE, null, List.of(), batch, logAppendTimeMs, records.keys(), records.hasOwner());
+                Errors.NONE, null, List.of(), batch, logAppendTimeMs, records.keys(), records.hasReserved());
     }
 
     /** Accepts a batch that the broker has built. */

@@ -9,6 +9,8 @@ import org.apache.kafka.common.InvalidRecordException;
 
 /** Reads the records of a compressed batch through a small buffer. Used for one batch, by one thread. */
 final class CompressedRecords {
+    private static final int NAME_BYTES =
+            Math.max(ShareExtensions.DELIVER_AFTER.length(), ReservedHeader.MAX_NAME_BYTES);
     private static final int WINDOW_BYTES = 8192;
     /** An upper bound on the size of the varints before a key or value. */
     private static final int MAX_VARINTS_BYTES = 32;
@@ -85,7 +87,7 @@ final class CompressedRecords {
         RecordScan.checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
             int nameLength = readVarint();
-            ByteBuffer name = readField(nameLength, end, Math.max(keptBytes, ShareExtensions.DELIVER_AFTER.length()));
+            ByteBuffer name = readField(nameLength, end, Math.max(keptBytes, NAME_BYTES));
             scan.addHeaderName(name, 0, nameLength);
             RecordScan.checkHeaderKey(nameLength >= 0);
             int valueLength = readVarint();

@@ -20,13 +20,15 @@ public final class ConfiguredTopicRules implements TopicRules {
 
     private final TopicSettingsCache settings;
     private final StoredLimits stored;
+    private final ReservedHeader reserved;
     private final Map<TopicSettings, Settings> derived = new ConcurrentHashMap<>();
     /** Caches the last result, because most requests use the same settings and hashing them is slow. */
     private volatile Derived last;
 
     private record Derived(TopicSettings from, Settings settings) {}
 
-    public ConfiguredTopicRules(TopicSettingsCache settings, StoredLimits stored) {
+    public ConfiguredTopicRules(TopicSettingsCache settings, StoredLimits stored, ReservedHeader reserved) {
+        this.reserved = reserved;
         this.settings = settings;
         this.stored = stored;
     }
@@ -65,7 +67,7 @@ public final class ConfiguredTopicRules implements TopicRules {
         return known;
     }
 
-    private static Settings derive(TopicSettings s) {
+    private Settings derive(TopicSettings s) {
         return new Settings(
                 new BatchRules(
                         s.maxMessageBytes(),
@@ -76,6 +78,7 @@ public final class ConfiguredTopicRules implements TopicRules {
                         codec(s.compressionType()),
                         s.maxDecompressedMessageBytes(),
                         s.delete() && s.retentionMs() >= 0 ? s.retentionMs() : Long.MAX_VALUE,
+                        reserved,
                         null,
                         null),
                 s.acksAll(),

@@ -1,5 +1,6 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.shard.ResolvedPartition;
@@ -509,9 +510,14 @@ final class PartitionProduce extends ResolvedPartition {
         return badRecords;
     }
 
-    /** Returns whether the batch is valid, and has the {@link OwnerHeader}. */
-    boolean hasOwner() {
-        return append != null && checked.hasOwner();
+    /** Rejects a valid batch if it has a {@link ReservedHeader} of another listener. Follows {@link #check}. */
+    void checkReserved(Caller caller, ClusterImage image, String topic) {
+        if (append != null && checked.hasReserved()) {
+            settings.batch()
+                    .reserved()
+                    .problem(caller, image, topic)
+                    .ifPresent(why -> reject(Errors.INVALID_RECORD, why));
+        }
     }
 
     /** Returns whether the batch was rejected because it has a key of another partition. */

@@ -104,7 +104,7 @@ record ProduceRouter(
     private TopicRules.Settings settingsOf(ClusterImage now, TopicImage topic, String name) {
         TopicRules.Settings shared = rules.of(now, topic);
         if (schemas.isEmpty()) {
-            return shared.with(shared.batch().withAnyDelay());
+            return shared.with(shared.batch().withAnyHeaders());
         }
         if (shared.validated().isEmpty()) {
             return shared;

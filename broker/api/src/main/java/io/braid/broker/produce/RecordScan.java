@@ -31,15 +31,17 @@ final class RecordScan {
 
     private final long baseTimestamp;
     private final KeyScan keys;
+    private final ReservedHeader reserved;
     private long maxTimestamp = NO_TIMESTAMP;
     private long minTimestamp = Long.MAX_VALUE;
     private boolean allKeyed = true;
     private boolean offsetsInOrder = true;
     private boolean hasDelays;
-    private boolean hasOwner;
+    private boolean hasReserved;
 
     private RecordScan(ByteBuffer batch, BatchRules rules) {
         baseTimestamp = BatchHeader.baseTimestamp(batch, batch.position());
+        reserved = rules.reserved();
         keys = rules.keys() == null
                 ? null
                 : new KeyScan(rules.keys(), BatchHeader.count(batch, batch.position()), batch.remaining());
@@ -122,12 +124,12 @@ final class RecordScan {
         return hasDelays;
     }
 
-    boolean hasOwner() {
-        return hasOwner;
+    boolean hasReserved() {
+        return hasReserved;
     }
 
     void addHeaderName(ByteBuffer in, int at, int length) {
-        hasOwner |= OwnerHeader.isName(in, at, length);
+        hasReserved |= reserved != null && reserved.isName(in, at, length);
         hasDelays |= DelayHeader.isName(in, at, length);
     }
 

@@ -80,8 +80,8 @@ class BatchCheckTest {
         assertThat(BatchCheck.checkQuickly(batch, RULES, NOW_MS).orElseThrow().error())
                 .isEqualTo(Errors.NONE);
 
-        BatchRules tinyRecords =
-                new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, Long.MAX_VALUE, null, null);
+        BatchRules tinyRecords = new BatchRules(
+                1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, Long.MAX_VALUE, null, null, null);
         assertThat(BatchCheck.checkQuickly(batch, tinyRecords, NOW_MS)).isEmpty();
         assertThat(BatchCheck.check(batch, tinyRecords, NOW_MS).message()).contains("max.decompressed.message.bytes=3");
         assertThat(BatchCheck.checkQuickly(batch, uncompressed(1 << 20), NOW_MS))
@@ -105,7 +105,7 @@ class BatchCheckTest {
     @EnumSource(CompressionType.class)
     void rejectsInvalidDelaysExceptInDeadLetters(CompressionType codec) {
         BatchRules hour =
-                new BatchRules(1 << 20, false, Long.MAX_VALUE, 0, false, null, 1 << 20, 3_600_000, null, null);
+                new BatchRules(1 << 20, false, Long.MAX_VALUE, 0, false, null, 1 << 20, 3_600_000, null, null, null);
         for (int size : List.of(1, 100_000)) {
             SimpleRecord[] records = Stream.of("1h", "61m", "soon")
                     .map(delay -> new SimpleRecord(NOW_MS, null, new byte[size], new Header[] {
@@ -119,7 +119,7 @@ class BatchCheckTest {
 
             assertThat(checked.message()).contains("braid.deliver.after='61m'", "retention.ms");
             assertThat(checked.badRecords()).hasSize(2);
-            assertThat(BatchCheck.check(batch, hour.withAnyDelay(), NOW_MS).error())
+            assertThat(BatchCheck.check(batch, hour.withAnyHeaders(), NOW_MS).error())
                     .isEqualTo(Errors.NONE);
         }
     }

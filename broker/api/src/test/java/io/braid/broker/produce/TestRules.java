@@ -24,6 +24,7 @@ final class TestRules {
                 Integer.MAX_VALUE,
                 Long.MAX_VALUE,
                 null,
+                null,
                 null);
     }
 }

@@ -13,9 +13,6 @@ public final class MqttTopicNames {
     /** The name of {@code mqtt.listener} in per-listener keys, and in the requests of its clients. */
     public static final String LISTENER = "MQTT";
 
-    /** The header with a message's authenticated publisher. */
-    public static final String OWNER_HEADER = "mqtt.owner";
-
     private static final String RETAINED = STATE_PREFIX + "retained.";
 
     private MqttTopicNames() {}

@@ -1,6 +1,5 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttTopicNames;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 final class MessageHeaders {
     static final String PREFIX = "mqtt.";
     static final String CLIENT_ID = "mqtt.client.id";
-    static final String OWNER = MqttTopicNames.OWNER_HEADER;
+    static final String OWNER = "mqtt.owner";
     static final String QOS = "mqtt.qos";
     static final String RETAIN = "mqtt.retain";
     static final String EXPIRY = "mqtt.expiry";

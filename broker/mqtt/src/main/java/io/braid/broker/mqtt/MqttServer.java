@@ -5,6 +5,7 @@ import io.braid.broker.config.HostPort;
 import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.produce.ReservedHeader;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyListPosition;
@@ -41,6 +42,12 @@ import org.slf4j.LoggerFactory;
 
 /** The port and the event loops of {@code mqtt.listener}. Thread-safe. */
 public final class MqttServer implements AutoCloseable {
+    /** Names a message's authenticated publisher. Every broker must reserve it, even one without the listener. */
+    public static final ReservedHeader OWNER_HEADER = new ReservedHeader(
+            MessageHeaders.OWNER,
+            Access.LISTENER,
+            (image, topic) -> image.topic(MqttTopicNames.retained(topic)).isPresent());
+
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
     private static final long CLOSE_MS = 3_000;
     private static final long MAINTENANCE_MS = 500;

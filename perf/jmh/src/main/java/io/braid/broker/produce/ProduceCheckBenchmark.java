@@ -22,7 +22,17 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 public class ProduceCheckBenchmark {
     private static final BatchRules RULES = new BatchRules(
-            1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, Integer.MAX_VALUE, Long.MAX_VALUE, null, null);
+            1 << 20,
+            false,
+            Long.MAX_VALUE,
+            3_600_000,
+            false,
+            null,
+            Integer.MAX_VALUE,
+            Long.MAX_VALUE,
+            null,
+            null,
+            null);
 
     private static final AppendCall.Options OPTIONS =
             new AppendCall.Options(Errors.NONE, true, 30_000, null, true, false, DeadLetterRequest.NO_COPIES);
