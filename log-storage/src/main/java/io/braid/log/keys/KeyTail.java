@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
@@ -23,15 +21,15 @@ import org.apache.kafka.common.Uuid;
 final class KeyTail {
     static final int MIN_CAPACITY = 64;
 
-    /** The heap usage of an entry without its name and copy. */
-    private static final int ROW_BYTES = 36;
+    /** The heap usage of an entry without its name and copy, including its place in {@link TailNames}. */
+    private static final int ROW_BYTES = 40;
 
     private static final int TOPIC_BYTES = 96;
     private static final int CHUNK_BITS = 18;
     private static final int MIN_CHUNK_BYTES = 1024;
 
     /** The number of entries that a lookup may visit without blocking. */
-    private static final int MAX_INLINE_STEPS = 8192;
+    static final int MAX_INLINE_STEPS = 8192;
 
     private static final VarHandle INTS = MethodHandles.arrayElementVarHandle(int[].class);
 
@@ -97,7 +95,7 @@ final class KeyTail {
         }
 
         /** Compares at most the first bytes of a row's name with another name of its topic. */
-        private int compare(int row, int maxBytes, byte[] name) {
+        int compare(int row, int maxBytes, byte[] name) {
             int at = nameAt(row);
             int end = Math.min(nameEnd(row), at + maxBytes - Names.TOPIC_BYTES);
             return Arrays.compareUnsigned(chunk(row), at, end, name, Names.TOPIC_BYTES, name.length);
@@ -119,6 +117,7 @@ final class KeyTail {
     final KeyRun.Vintage vintage;
 
     private final Map<Uuid, Integer> topicNumbers = new ConcurrentHashMap<>();
+    private final TailNames names = new TailNames();
     private Rows rows;
     private int size;
     private Bytes chunk = new Bytes(new byte[0], 0);
@@ -221,29 +220,11 @@ final class KeyTail {
         }
     }
 
-    /** Returns the first distinct names with a prefix among the published entries, from a name on. Visits all entries. */
-    NavigableSet<byte[]> names(byte[] prefix, byte[] from, int limit, boolean mayBlock) throws WouldBlockException {
+    /** Returns the published names of a prefix's topic, including all with that prefix. */
+    NameMerge.Source names(byte[] prefix, boolean mayBlock) throws WouldBlockException {
         Published all = published;
-        Rows in = all.rows();
-        int number = topicNumbers.getOrDefault(Names.topic(from, 0), -1);
-        if (!mayBlock && number >= 0 && all.size() > MAX_INLINE_STEPS) {
-            throw new WouldBlockException();
-        }
-        NavigableSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
-        for (int row = 0; number >= 0 && row < all.size(); row++) {
-            if (in.topics[row] == number
-                    && in.compare(row, prefix.length, prefix) == 0
-                    && in.compare(row, Names.MAX_BYTES, from) >= 0
-                    && (first.size() < limit || in.compare(row, Names.MAX_BYTES, first.last()) < 0)) {
-                int length = in.nameEnd(row) - in.nameAt(row);
-                byte[] name = Arrays.copyOf(from, Names.TOPIC_BYTES + length);
-                System.arraycopy(in.chunk(row), in.nameAt(row), name, Names.TOPIC_BYTES, length);
-                if (first.add(name) && first.size() > limit) {
-                    first.pollLast();
-                }
-            }
-        }
-        return first;
+        int number = topicNumbers.getOrDefault(Names.topic(prefix, 0), -1);
+        return names.open(all.rows(), all.size(), number, prefix, mayBlock);
     }
 
     /** Returns false if no published entry has a topic. */
