@@ -16,10 +16,10 @@ import io.braid.protocol.text.Utf8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PushbackReader;
 import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +35,9 @@ public final class JsonInput {
 
     /** The limit for a string in a tree. It equals the limit of the Kafka protocol. */
     public static final int MAX_TREE_STRING_BYTES = Short.MAX_VALUE;
+
+    /** A smaller body gets a smaller buffer, which would otherwise be a sixth of an append's garbage. */
+    private static final int MAX_BUFFER_BYTES = 8 << 10;
 
     private static final JsonFactory STREAMS = factory(StreamReadConstraints.builder());
 
@@ -134,7 +137,9 @@ public final class JsonInput {
 
     /** Decodes strictly, because Jackson would replace invalid bytes. A byte order mark becomes a space, which keeps the offsets. */
     private static Reader decoded(InputStream body) throws IOException {
-        PushbackReader text = new PushbackReader(new InputStreamReader(body, StandardCharsets.UTF_8.newDecoder()));
+        int bufferBytes = Math.min(body.available(), MAX_BUFFER_BYTES);
+        PushbackReader text = new PushbackReader(
+                Channels.newReader(Channels.newChannel(body), StandardCharsets.UTF_8.newDecoder(), bufferBytes));
         int first = text.read();
         text.unread(first < 0 || first == '\uFEFF' ? ' ' : first);
         return text;
