@@ -1,10 +1,10 @@
 package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
-import io.braid.image.AclGrant;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.ResourceName;
+import io.braid.image.acl.AclGrant;
+import io.braid.image.acl.ResourceName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides broker lifecycle commands: registration, fencing and producer id allocation. */
-final class BrokerDecisions {
+public final class BrokerDecisions {
+    /** The boot id of a broker that has not started since the restore. */
+    public static final String NEVER_STARTED = "restored";
+
     private BrokerDecisions() {}
 
     /**
@@ -59,7 +62,7 @@ final class BrokerDecisions {
 
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
         boolean verifiesLogs = !now.bootId().isEmpty() && now.bootId().equals(old.bootId());
-        return hasSameDisks(now, old) && (clean || verifiesLogs || RestoredMetadata.awaitsFirstStart(old));
+        return hasSameDisks(now, old) && (clean || verifiesLogs || awaitsFirstStart(old));
     }
 
     private static boolean hasSameDisks(Command.RegisterBroker now, BrokerImage old) {
@@ -150,7 +153,7 @@ final class BrokerDecisions {
         return "";
     }
 
-    static boolean supports(BrokerImage broker, short level) {
+    public static boolean supports(BrokerImage broker, short level) {
         return unsupported(broker.features(), level).isEmpty();
     }
 
@@ -179,5 +182,10 @@ final class BrokerDecisions {
         }
         ClusterDisks disks = new ClusterDisks(recorded, announced);
         return Decision.done(disks.equals(image.disks()) ? List.of() : List.of(new MetadataRecord.DisksChanged(disks)));
+    }
+
+    /** Returns whether a restore has assigned replicas to the broker, and the broker has not registered since. */
+    public static boolean awaitsFirstStart(BrokerImage broker) {
+        return broker.bootId().equals(NEVER_STARTED);
     }
 }

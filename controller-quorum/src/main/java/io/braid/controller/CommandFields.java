@@ -1,7 +1,7 @@
 package io.braid.controller;
 
 import io.braid.image.ImageCodecs;
-import io.braid.image.ResourceName;
+import io.braid.image.acl.ResourceName;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;

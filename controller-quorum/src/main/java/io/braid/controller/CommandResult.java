@@ -34,7 +34,7 @@ public record CommandResult(Errors error, String message, long version, long val
         return new CommandResult(Errors.NONE, "", 0, 0, items);
     }
 
-    CommandResult at(long newVersion) {
+    public CommandResult at(long newVersion) {
         return new CommandResult(error, message, newVersion, value, items);
     }
 

@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The outcome of deciding a command: the records to apply and the result to return. */
-record Decision(List<MetadataRecord> records, CommandResult result) {
+public record Decision(List<MetadataRecord> records, CommandResult result) {
     /** The command succeeds and has nothing to do. */
     static final Decision UNCHANGED = done(List.of());
 
-    Decision {
+    public Decision {
         records = List.copyOf(records);
     }
 

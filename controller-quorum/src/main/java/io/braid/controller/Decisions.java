@@ -9,10 +9,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Dispatches commands to decisions, which are pure functions of the command, the image and the Raft index. */
-final class Decisions {
+public final class Decisions {
     private Decisions() {}
 
-    static Decision decide(Command command, ClusterImage image, long index) {
+    public static Decision decide(Command command, ClusterImage image, long index) {
         Decision elected = UncleanElections.electAfterConsent(decideAlone(command, image, index), image);
         Decision alone = UncleanElections.follow(command, elected, image);
         Decision covered = ViewShards.follow(ElectionHistory.follow(command, alone, image), image);

@@ -1,9 +1,9 @@
 package io.braid.controller;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.DelegationToken;
-import io.braid.image.DelegationTokens;
 import io.braid.image.MetadataRecord;
+import io.braid.image.acl.DelegationToken;
+import io.braid.image.acl.DelegationTokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.ShardChanged;
-import io.braid.image.PoolImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.PoolImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Elects shard leaders among the running brokers. Only an unclean election picks a replica outside the ISR. */
-final class Elections {
+public final class Elections {
     private final ClusterImage image;
     /** Whether each broker counts as running, for brokers whose state is about to change. */
     private final Map<Integer, Boolean> runningOverrides = new HashMap<>();
@@ -30,7 +30,7 @@ final class Elections {
         this.image = image;
     }
 
-    static Elections of(ClusterImage image) {
+    public static Elections of(ClusterImage image) {
         return new Elections(image);
     }
 
@@ -135,7 +135,7 @@ final class Elections {
     }
 
     /** Returns whether the preferred leader is eligible to lead the shard but does not lead it. */
-    boolean unbalanced(ShardImage shard) {
+    public boolean unbalanced(ShardImage shard) {
         int preferred = shard.replicas().get(0);
         return shard.leader() != preferred
                 && shard.isr().contains(preferred)

@@ -10,7 +10,7 @@ import java.util.List;
 public final class MetadataVersion {
     public static final String FEATURE = "metadata.version";
 
-    /** The lowest level at which this release serves. {@link MinimumLevel} raises a lower one. */
+    /** The lowest level at which this release serves. {@code MinimumLevel} raises a lower one. */
     public static final short MINIMUM = 16;
 
     /** From this level on, a partition's ETag has a leader epoch, and leaders check the epoch that an append requires. */

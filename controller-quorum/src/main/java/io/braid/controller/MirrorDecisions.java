@@ -27,7 +27,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides changes to mirror links and their topics. The broker validates the source's settings beforehand. */
-final class MirrorDecisions {
+public final class MirrorDecisions {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._-]{0,249}");
 
@@ -238,7 +238,7 @@ final class MirrorDecisions {
     }
 
     /** Returns the records that keep links from reusing the ids of deleted topics. */
-    static List<MetadataRecord> afterDeleting(Set<Uuid> topicIds, ClusterImage image) {
+    public static List<MetadataRecord> afterDeleting(Set<Uuid> topicIds, ClusterImage image) {
         return image.mirrorLinks().stream()
                 .filter(link -> topicIds.stream()
                         .anyMatch(id -> link.mirrors(image.topic(id).orElseThrow())))

@@ -1,10 +1,10 @@
 package io.braid.controller;
 
-import io.braid.image.Location;
+import io.braid.image.placement.Location;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** A change to the location of one partition. See {@link io.braid.image.Relocation}. */
+/** A change to the location of one partition. See {@link io.braid.image.placement.Relocation}. */
 public record MoveStep(Uuid topicId, int partition, Action action) {
 
     /** Returns whether the step requests a move, rather than advancing or cancelling one. */

@@ -2,9 +2,9 @@ package io.braid.controller;
 
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.PoolClass;
-import io.braid.image.Relocation;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.PoolClass;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.HashMap;

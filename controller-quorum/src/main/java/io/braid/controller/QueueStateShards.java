@@ -2,9 +2,9 @@ package io.braid.controller;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.Iterator;

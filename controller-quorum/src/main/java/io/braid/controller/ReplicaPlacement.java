@@ -15,7 +15,7 @@ import java.util.Set;
  * so the shards that one broker leads fail over to all other brokers. The replicas of a shard are on different racks if
  * there are enough racks.
  */
-final class ReplicaPlacement {
+public final class ReplicaPlacement {
     private ReplicaPlacement() {}
 
     /**
@@ -23,7 +23,7 @@ final class ReplicaPlacement {
      *
      * @param brokers at least {@code replicationFactor} brokers, sorted by id
      */
-    static List<Integer> replicas(List<BrokerImage> brokers, int replicationFactor, int shard) {
+    public static List<Integer> replicas(List<BrokerImage> brokers, int replicationFactor, int shard) {
         return replicas(brokers, replicationFactor, shard % brokers.size(), shard / brokers.size());
     }
 
@@ -34,7 +34,7 @@ final class ReplicaPlacement {
      *
      * @param brokers at least {@code replicationFactor} brokers, sorted by id
      */
-    static List<List<Integer>> evenly(List<BrokerImage> brokers, int replicationFactor, int shards) {
+    public static List<List<Integer>> evenly(List<BrokerImage> brokers, int replicationFactor, int shards) {
         boolean racked = brokers.stream().map(ReplicaPlacement::rack).distinct().count() < brokers.size();
         List<List<Integer>> all = new ArrayList<>(shards);
         Map<Integer, Integer> followed = new HashMap<>();

@@ -96,7 +96,7 @@ public record SchemaCopy(
         return page;
     }
 
-    long bytes() {
+    public long bytes() {
         return Footprint.ofSchemaVersion(subject)
                 + Footprint.ofResource(subject, settings)
                 + schema.map(Footprint::of).orElse(0L);

@@ -5,7 +5,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.ShardChanged;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,7 +15,7 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides the leader and the ISR of shards. */
-final class ShardDecisions {
+public final class ShardDecisions {
     private ShardDecisions() {}
 
     /** Removes a fenced broker from leadership and from every ISR in which it is not the last member. */
@@ -33,7 +33,7 @@ final class ShardDecisions {
     }
 
     /** Returns whether fencing the broker, which may already be fenced, would change any shard. */
-    static boolean isAffectedByFencing(ClusterImage image, Integer brokerId) {
+    public static boolean isAffectedByFencing(ClusterImage image, Integer brokerId) {
         return image.shards().stream()
                 .anyMatch(s ->
                         s.leader() == brokerId || (s.isr().size() > 1 && s.isr().contains(brokerId)));

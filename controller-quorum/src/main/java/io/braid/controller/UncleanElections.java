@@ -5,7 +5,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.EmptyPools;
 import io.braid.image.MetadataRecord;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,13 @@
 package io.braid.image;
 
+import io.braid.image.acl.Acls;
+import io.braid.image.acl.DelegationTokens;
+import io.braid.image.collection.TopicHashes;
+import io.braid.image.collection.TrieMap;
+import io.braid.image.placement.PoolClass;
+import io.braid.image.placement.PoolImage;
+import io.braid.image.placement.ShardImage;
+import io.braid.image.placement.ShardList;
 import io.braid.protocol.trie.HashTrie;
 import java.util.AbstractList;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.placement.Location;
+import io.braid.image.placement.Relocation;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.records.CommandId;
 import java.util.HashSet;
 import java.util.List;

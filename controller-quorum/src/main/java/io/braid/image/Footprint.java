@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.acl.AclGrant;
+import io.braid.image.acl.DelegationToken;
 import java.util.Map;
 import java.util.stream.Stream;
 

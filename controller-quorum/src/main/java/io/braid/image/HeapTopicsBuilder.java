@@ -1,6 +1,8 @@
 package io.braid.image;
 
 import io.braid.image.HeapTopics.FreePages;
+import io.braid.image.collection.PageArray;
+import io.braid.image.collection.TopicHashes;
 import java.util.function.UnaryOperator;
 
 /** Derives {@link HeapTopics} from others. Owned by one thread; unusable after {@link #build}. */

@@ -1,5 +1,16 @@
 package io.braid.image;
 
+import io.braid.image.acl.AclGrant;
+import io.braid.image.acl.Acls;
+import io.braid.image.acl.DelegationToken;
+import io.braid.image.acl.DelegationTokens;
+import io.braid.image.collection.TrieMap;
+import io.braid.image.placement.Placements;
+import io.braid.image.placement.PoolImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.Relocations;
+import io.braid.image.placement.ShardImage;
+import io.braid.image.placement.ShardList;
 import io.braid.image.replay.ReplayRule;
 import io.braid.protocol.trie.HashTrie;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.placement.ShardImage;
+import io.braid.image.placement.ShardList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.placement.Placements;
+import io.braid.image.placement.Relocations;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

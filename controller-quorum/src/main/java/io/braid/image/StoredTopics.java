@@ -1,6 +1,9 @@
 package io.braid.image;
 
 import io.braid.image.TopicShapes.Use;
+import io.braid.image.collection.PageArray;
+import io.braid.image.collection.RemovedRows;
+import io.braid.image.collection.TopicHashes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;

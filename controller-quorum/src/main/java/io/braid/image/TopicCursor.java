@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +41,7 @@ final class TopicFileSet {
         return new TopicFileSet(Stream.concat(parts.stream(), Stream.of(added)).toList());
     }
 
-    /** Removes a topic, which must exist. Owners work as in {@link PageArray}. */
+    /** Removes a topic, which must exist. Owners work as in {@code PageArray}. */
     TopicFileSet without(TopicImage topic, Object owner) {
         TopicRow row = find(topic.idMsb(), topic.idLsb());
         List<StoredTopics> rest = new ArrayList<>(parts);

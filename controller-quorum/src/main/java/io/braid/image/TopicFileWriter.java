@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import io.braid.protocol.trie.HashTrie;
 import org.apache.kafka.common.Uuid;
 

@@ -1,5 +1,10 @@
 package io.braid.image;
 
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.Relocations;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import java.util.List;
@@ -193,7 +198,7 @@ public final class TopicImage {
                 : exception.home().shardId();
     }
 
-    /** Returns the number under which its shard stores a partition. See {@link Location}. */
+    /** Returns the number under which its shard stores a partition. See {@code Location}. */
     public int storedAs(int partition) {
         Relocation exception = relocations.get(partition);
         return exception == null ? partition : exception.home().storedAs();

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.acl.ResourceName;
+import io.braid.image.acl.ResourceRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

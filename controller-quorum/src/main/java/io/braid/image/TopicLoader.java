@@ -1,5 +1,9 @@
 package io.braid.image;
 
+import io.braid.image.collection.PageArray;
+import io.braid.image.collection.SlotIndex;
+import io.braid.image.collection.SlotOrder;
+import io.braid.image.collection.TopicHashes;
 import java.util.Arrays;
 
 /**

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import io.braid.image.replay.ReplayRule;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;

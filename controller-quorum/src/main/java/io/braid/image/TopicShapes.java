@@ -1,5 +1,8 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.trie.HashTrie;
 
 /**

@@ -78,7 +78,7 @@ final class TopicTable {
         return files.isCached(id.getMostSignificantBits(), id.getLeastSignificantBits()) || heap.get(id) != null;
     }
 
-    /** Returns the first topic in name order whose name {@linkplain TopicHashes#collide collides}. */
+    /** Returns the first topic in name order whose name {@linkplain io.braid.image.collection.TopicHashes#collide collides}. */
     TopicImage collidingWith(String name) {
         List<TopicImage> found = new ArrayList<>();
         heap.addColliding(name, found);

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.collection.TopicHashes;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,10 +1,6 @@
 package io.braid.quorum;
 
 import io.braid.controller.Command;
-import io.braid.controller.MetadataBudget;
-import io.braid.controller.MinimumLevel;
-import io.braid.controller.Proposal;
-import io.braid.controller.RequestId;
 import io.braid.controller.balance.AutoBalancer;
 import io.braid.controller.balance.BalancerSettings;
 import io.braid.controller.balance.BalancerStatus;
@@ -12,10 +8,15 @@ import io.braid.controller.balance.BalancerStatus.Entry;
 import io.braid.controller.balance.LoadReport;
 import io.braid.controller.balance.Remedy;
 import io.braid.controller.balance.Round;
+import io.braid.controller.state.MetadataBudget;
+import io.braid.controller.state.MinimumLevel;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.ReportLoadResponse;
+import io.braid.quorum.raft.QuorumNode;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.image.ControllerImage;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.Voter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.braid.quorum;
 
+import io.braid.controller.BrokerDecisions;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.Fencing;
-import io.braid.controller.Proposal;
-import io.braid.controller.RestoredMetadata;
+import io.braid.controller.balance.Fencing;
+import io.braid.controller.state.Proposal;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
@@ -14,6 +14,7 @@ import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.RegisterBrokerResponse;
+import io.braid.quorum.raft.QuorumNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,7 +90,7 @@ final class BrokerSessions {
         }
         Optional<BrokerImage> registered = node.image().broker(command.brokerId());
         if (clusterId.isEmpty()
-                && registered.filter(RestoredMetadata::awaitsFirstStart).isPresent()) {
+                && registered.filter(BrokerDecisions::awaitsFirstStart).isPresent()) {
             return done(registerFailed(
                     Errors.INCONSISTENT_CLUSTER_ID,
                     "its directories are empty, but cluster " + ours

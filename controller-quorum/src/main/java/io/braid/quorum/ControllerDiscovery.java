@@ -6,6 +6,8 @@ import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo.VoterInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.Voter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import java.util.Properties;
 
 /**
  * The file {@code controller.properties} in the metadata log directory, which stores this controller's generation (see
- * {@link Voter}). A controller of generation 0 that helped to form the cluster has no such file. Methods block.
+ * {@code Voter}). A controller of generation 0 that helped to form the cluster has no such file. Methods block.
  */
 final class ControllerIdentity {
     static final String FILE_NAME = "controller.properties";

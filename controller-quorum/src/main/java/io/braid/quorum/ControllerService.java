@@ -1,11 +1,11 @@
 package io.braid.quorum;
 
 import io.braid.controller.CommandResult;
-import io.braid.controller.MetadataBudget;
 import io.braid.controller.NewTopicDefaults;
-import io.braid.controller.Proposal;
-import io.braid.controller.ProposalCodec;
-import io.braid.controller.RequestId;
+import io.braid.controller.state.MetadataBudget;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.MalformedException;
@@ -22,6 +22,8 @@ import io.braid.quorum.message.RegisterBrokerResponse;
 import io.braid.quorum.message.ReportLoadRequest;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
+import io.braid.quorum.raft.QuorumListener;
+import io.braid.quorum.raft.QuorumNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

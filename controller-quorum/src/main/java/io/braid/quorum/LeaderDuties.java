@@ -2,13 +2,15 @@ package io.braid.quorum;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.LeaderBalance;
 import io.braid.controller.MetadataVersion;
-import io.braid.controller.MinimumLevel;
 import io.braid.controller.PoolGrowth;
 import io.braid.controller.UnusedShards;
+import io.braid.controller.balance.LeaderBalance;
+import io.braid.controller.state.MinimumLevel;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.message.QuorumInfo;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.Voter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

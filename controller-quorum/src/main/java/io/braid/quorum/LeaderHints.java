@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
 import io.braid.quorum.message.VendorResponse.Leader;
+import io.braid.quorum.raft.QuorumNode;
 import java.util.List;
 
 /** Provides the active controller's address, to redirect clients that contacted another one. Thread-safe. */

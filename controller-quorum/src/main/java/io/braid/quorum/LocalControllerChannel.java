@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A channel to the controller in the same process. The controller treats closing it like a closed connection. */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
-final class LocalControllerChannel implements ControllerChannel {
+public final class LocalControllerChannel implements ControllerChannel {
     /** The source of connection ids. They are negative to avoid those of sockets, which count up from 0. */
     private static final AtomicLong IDS = new AtomicLong(-1);
 

@@ -1,6 +1,6 @@
 package io.braid.quorum;
 
-import io.braid.controller.RequestId;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.log.disk.DurableFiles;
@@ -9,6 +9,11 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.QuorumListener;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.RaftDirectory;
+import io.braid.quorum.raft.RaftMember;
+import io.braid.quorum.raft.Voter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * without it, which proves that their leader has every committed entry. No file changes until then. Methods block, and run
  * on the thread that starts the node.
  */
-record LogReplacement(NodeRuntime runtime, int nodeId, Path directory, List<ControllerChannel> peers) {
+public record LogReplacement(NodeRuntime runtime, int nodeId, Path directory, List<ControllerChannel> peers) {
     /** The directory that keeps the corrupt files until this controller has caught up. */
-    static final String CORRUPT = "corrupt";
+    public static final String CORRUPT = "corrupt";
 
     /** Exceeds the time for which the leader confirms that the old member is silent. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);

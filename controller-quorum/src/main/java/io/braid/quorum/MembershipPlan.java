@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import io.braid.controller.Command;
 import io.braid.image.ControllerImage;
+import io.braid.quorum.raft.Voter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -4,6 +4,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.quorum.message.RecordBatch;
+import io.braid.quorum.store.TopicStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

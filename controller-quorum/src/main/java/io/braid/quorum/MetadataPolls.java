@@ -1,6 +1,6 @@
 package io.braid.quorum;
 
-import io.braid.controller.RequestId;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.MetadataRecord;
@@ -9,6 +9,7 @@ import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.RecordBatch;
 import io.braid.quorum.message.SnapshotReferral;
+import io.braid.quorum.store.TopicStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +20,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Serves the brokers' long polls for metadata updates. Owned by the controller thread. */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes the poll's future
-final class MetadataPolls {
+public final class MetadataPolls {
     private static final int MAX_WAIT_MS = 60_000;
 
     /** The delay before a broker learns that all sources of snapshots are busy. */
-    static final long BUSY_MS = 250;
+    public static final long BUSY_MS = 250;
 
     /** A smaller snapshot is not worth a referral. */
     private static final long MIN_REFERRED_BYTES = 1 << 20;

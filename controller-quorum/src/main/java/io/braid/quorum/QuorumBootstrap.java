@@ -6,6 +6,8 @@ import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.RaftDirectory;
+import io.braid.quorum.raft.Voter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.braid.quorum.message.AlterQuorumRequest.Change;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.QuorumNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.quorum.raft.Lateness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

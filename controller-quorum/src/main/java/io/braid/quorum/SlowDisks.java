@@ -4,6 +4,8 @@ import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.Voter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.braid.quorum;
 
-import io.braid.controller.SnapshotCodec;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
  * Serves snapshots to brokers that are too far behind. Keeps one image while brokers fetch it, and encodes the
  * requested chunks in the background. Owned by the controller thread, or by the session thread on a broker.
  */
-final class SnapshotServer {
+public final class SnapshotServer {
     private static final long KEEP_NS = 30_000_000_000L;
 
     private final Executor background;
@@ -22,12 +22,12 @@ final class SnapshotServer {
     private long currentVersion = -1;
     private long usedNs;
 
-    SnapshotServer(Executor background) {
+    public SnapshotServer(Executor background) {
         this.background = background;
     }
 
     /** Returns the requested chunks. The future completes on a background thread. */
-    CompletableFuture<FetchMetadataResponse> respond(
+    public CompletableFuture<FetchMetadataResponse> respond(
             FetchMetadataRequest request, ClusterImage image, long minVersion, Leader leader, long nowNs) {
         // A broker joins a transfer in progress if it can catch up from there. Otherwise, brokers would keep restarting
         // each other's transfers while the metadata changes.
@@ -45,7 +45,7 @@ final class SnapshotServer {
     }
 
     /** Releases a snapshot that no broker has fetched recently. */
-    void expire(long nowNs) {
+    public void expire(long nowNs) {
         if (currentVersion >= 0 && nowNs - usedNs > KEEP_NS) {
             currentVersion = -1;
             current = new CompletableFuture<>();

@@ -19,6 +19,7 @@ import io.braid.quorum.message.ReportLoadResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
+import io.braid.quorum.raft.Voter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.state.LocalController;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AccessControlEntry;

@@ -1,15 +1,16 @@
 package io.braid.controller;
 
+import io.braid.controller.state.LocalController;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.Endpoint;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /** A test fixture with several brokers on one metadata state machine. */
-final class Brokers {
+public final class Brokers {
     private final LocalController controller = new LocalController();
     private long nextId = 100;
 
@@ -17,14 +18,14 @@ final class Brokers {
         this(count, MetadataVersion.LATEST);
     }
 
-    Brokers(int count, short metadataVersion) {
+    public Brokers(int count, short metadataVersion) {
         controller.apply(new Command.CreateCluster("c", metadataVersion));
         for (int id = 1; id <= count; id++) {
             join(id);
         }
     }
 
-    LocalController controller() {
+    public LocalController controller() {
         return controller;
     }
 

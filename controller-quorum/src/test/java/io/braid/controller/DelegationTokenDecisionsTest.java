@@ -2,7 +2,8 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.image.DelegationToken;
+import io.braid.controller.state.LocalController;
+import io.braid.image.acl.DelegationToken;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command.EmptyTopic;
 import io.braid.controller.Command.LedShard;
-import io.braid.image.ShardImage;
+import io.braid.controller.state.LocalController;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.state.LocalController;
+import io.braid.controller.state.RestoredErasures;
 import io.braid.image.ClusterImage;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.state.LocalController;
 import io.braid.image.CreationStamps;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;

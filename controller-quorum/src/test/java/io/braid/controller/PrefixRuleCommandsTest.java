@@ -3,6 +3,8 @@ package io.braid.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.state.LocalController;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.Configs;

@@ -2,6 +2,10 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

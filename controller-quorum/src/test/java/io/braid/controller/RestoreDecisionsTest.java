@@ -2,6 +2,8 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.state.LocalController;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
 import io.braid.image.Restore;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.state.LocalController;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.braid.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;

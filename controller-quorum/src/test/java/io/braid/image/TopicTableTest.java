@@ -3,12 +3,14 @@ package io.braid.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.controller.SnapshotCodec;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.MetadataRecord.ConfigsChanged;
 import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.TopicConfigsChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.MetadataRecord.TopicDeleted;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,6 +9,7 @@ import io.braid.quorum.ControllerDiscovery.Seed;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
+import io.braid.quorum.raft.QuorumConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
+import io.braid.quorum.raft.TestQuorum;
+import io.braid.quorum.session.BrokerSession;
+import io.braid.quorum.session.SessionConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

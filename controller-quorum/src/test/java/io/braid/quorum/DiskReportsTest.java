@@ -6,13 +6,13 @@ import static io.braid.quorum.message.BrokerHeartbeatRequest.DiskState.UNSTEADY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
-import io.braid.controller.LeaderBalance;
-import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.balance.LeaderBalance;
+import io.braid.controller.state.LocalController;
 import io.braid.image.BrokerImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.braid.quorum;
 
 import io.braid.controller.CommandResult;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.session.BrokerSession;
+import io.braid.quorum.session.SessionConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

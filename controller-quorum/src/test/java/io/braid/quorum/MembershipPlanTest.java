@@ -8,6 +8,7 @@ import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.braid.quorum.message.QuorumStatusResponse.Member;
 import io.braid.quorum.message.VendorResponse.Leader;
+import io.braid.quorum.raft.Voter;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;

@@ -4,6 +4,8 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.image.TopicImage;
+import io.braid.quorum.raft.TestQuorum;
+import io.braid.quorum.session.BrokerSession;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,14 +13,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Creates, configures and deletes topics in sequence on a dedicated thread, until it is closed. */
-final class MetadataLoad implements AutoCloseable {
+public final class MetadataLoad implements AutoCloseable {
     private final BrokerSession broker;
     private final AtomicInteger rounds = new AtomicInteger();
     private volatile boolean closed;
     private volatile Throwable failure;
 
     /** Starts the load immediately. */
-    MetadataLoad(BrokerSession broker) {
+    public MetadataLoad(BrokerSession broker) {
         this.broker = broker;
         Thread thread = new Thread(this::run, "metadata-load");
         thread.setDaemon(true);
@@ -26,7 +28,7 @@ final class MetadataLoad implements AutoCloseable {
     }
 
     /** Waits until the given number of additional rounds has completed. */
-    void awaitRounds(int more) {
+    public void awaitRounds(int more) {
         int enough = rounds.get() + more;
         TestQuorum.await("the metadata has stopped changing", () -> {
             if (failure != null) {

@@ -2,6 +2,10 @@ package io.braid.quorum;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.TestQuorum;
+import io.braid.quorum.raft.Voter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,17 +15,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters that reach each other through proxies, which a test can silence or slow down. */
-abstract class ProxiedVoters {
+public abstract class ProxiedVoters {
     private static final int VOTERS = 3;
-    static final int SNAPSHOT_ENTRIES = 20;
+    public static final int SNAPSHOT_ENTRIES = 20;
 
     @TempDir
-    Path directory;
+    public Path directory;
 
     final List<AutoCloseable> toClose = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
-    final List<QuietProxy> proxies = new ArrayList<>();
-    final List<QuorumNode> nodes = new ArrayList<>();
+    public final List<QuietProxy> proxies = new ArrayList<>();
+    public final List<QuorumNode> nodes = new ArrayList<>();
 
     @AfterEach
     void stop() throws Exception {
@@ -30,12 +34,12 @@ abstract class ProxiedVoters {
         }
     }
 
-    <T extends AutoCloseable> T opened(T part) {
+    public <T extends AutoCloseable> T opened(T part) {
         toClose.add(part);
         return part;
     }
 
-    void startAll() throws Exception {
+    public void startAll() throws Exception {
         for (int id = 1; id <= VOTERS; id++) {
             ports.add(TestQuorum.freePort());
             proxies.add(opened(new QuietProxy(ports.get(id - 1))));
@@ -46,7 +50,7 @@ abstract class ProxiedVoters {
         TestClusters.createWithOneBroker(leader(nodes));
     }
 
-    QuorumNode start(int self) throws Exception {
+    public QuorumNode start(int self) throws Exception {
         List<Voter> voters = new ArrayList<>();
         for (int id = 1; id <= VOTERS; id++) {
             int port = id == self ? ports.get(id - 1) : proxies.get(id - 1).port();
@@ -64,7 +68,7 @@ abstract class ProxiedVoters {
                 TestClusters::unexpected);
     }
 
-    static QuorumNode leader(List<QuorumNode> nodes) {
+    public static QuorumNode leader(List<QuorumNode> nodes) {
         TestQuorum.await("no leader", () -> nodes.stream().anyMatch(QuorumNode::leads));
         return nodes.stream().filter(QuorumNode::leads).findFirst().orElseGet(() -> leader(nodes));
     }
@@ -73,7 +77,7 @@ abstract class ProxiedVoters {
         create(nodes, TestClusters.topic(name, 1));
     }
 
-    static void create(List<QuorumNode> nodes, Command.CreateTopics topics) {
+    public static void create(List<QuorumNode> nodes, Command.CreateTopics topics) {
         TestQuorum.await("topic creation still fails", () -> {
             CommandResult result = leader(nodes).submit(topics).join();
             return result.ok()

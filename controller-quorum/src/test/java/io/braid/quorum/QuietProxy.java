@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A loopback proxy that simulates a host that lost power and came back: existing connections stay open but carry
  * nothing, while new ones work. It can also simulate a slow link. Thread-safe.
  */
-final class QuietProxy implements AutoCloseable {
+public final class QuietProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     private final int target;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
@@ -28,12 +28,12 @@ final class QuietProxy implements AutoCloseable {
      *
      * @param target the server's port; the server need not be running yet
      */
-    QuietProxy(int target) throws IOException {
+    public QuietProxy(int target) throws IOException {
         this.target = target;
         thread(this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
@@ -58,12 +58,12 @@ final class QuietProxy implements AutoCloseable {
     }
 
     /** Limits the total bytes per second sent to the server. */
-    void slowDown(long bytes) {
+    public void slowDown(long bytes) {
         bytesPerSecond = bytes;
     }
 
     /** Returns the bytes sent to the server. */
-    long toServer() {
+    public long toServer() {
         return toServer.get();
     }
 

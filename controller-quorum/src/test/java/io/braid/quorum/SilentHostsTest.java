@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.TestQuorum;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;

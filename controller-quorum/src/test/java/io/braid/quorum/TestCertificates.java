@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.quorum.raft.TlsFiles;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,13 +10,13 @@ import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
 /** Self-signed loopback certificates from the JDK's keytool. Each is its own CA. */
-final class TestCertificates {
+public final class TestCertificates {
     private static final char[] PASSWORD = "password".toCharArray();
 
     private TestCertificates() {}
 
     /** Creates a key and a certificate in a directory. */
-    static TlsFiles create(Path directory, String name) throws Exception {
+    public static TlsFiles create(Path directory, String name) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")

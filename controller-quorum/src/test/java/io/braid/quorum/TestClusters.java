@@ -14,6 +14,13 @@ import io.braid.image.FeatureRange;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.RaftMember;
+import io.braid.quorum.session.BrokerSession;
+import io.braid.quorum.session.KnownControllers;
+import io.braid.quorum.session.SessionConfig;
+import io.braid.quorum.store.TopicStore;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,19 +33,19 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.LoggerFactory;
 
 /** Fixtures for quorum tests. */
-final class TestClusters {
+public final class TestClusters {
     private TestClusters() {}
 
     /** A fatal listener for nodes that must not fail. It prints the failure, and their futures stay incomplete. */
-    static void unexpected(String reason, Throwable cause) {
+    public static void unexpected(String reason, Throwable cause) {
         LoggerFactory.getLogger(TestClusters.class).error("unexpected: {}", reason, cause);
     }
 
-    static Command.RegisterBroker registration(int brokerId) {
+    public static Command.RegisterBroker registration(int brokerId) {
         return registration(brokerId, MetadataVersion.LATEST);
     }
 
-    static Command.RegisterBroker registration(int brokerId, short newestLevel) {
+    public static Command.RegisterBroker registration(int brokerId, short newestLevel) {
         return new Command.RegisterBroker(
                 brokerId,
                 Uuid.randomUuid(),
@@ -51,7 +58,7 @@ final class TestClusters {
     }
 
     /** Creates the cluster with broker 1 unfenced; returns its epoch. */
-    static long createWithOneBroker(QuorumNode node) throws Exception {
+    public static long createWithOneBroker(QuorumNode node) throws Exception {
         assertThat(node.submit(new Command.CreateCluster("test", MetadataVersion.LATEST))
                         .get()
                         .ok())
@@ -65,18 +72,18 @@ final class TestClusters {
         return registered.value();
     }
 
-    static void createTopics(QuorumNode node, int from, int count) throws Exception {
+    public static void createTopics(QuorumNode node, int from, int count) throws Exception {
         CommandResult result = node.submit(topics(from, count, 12)).get();
         assertThat(result.ok()).isTrue();
         assertThat(result.items()).hasSize(count).allMatch(CommandResult.Item::ok);
     }
 
-    static Command.CreateTopics topic(String name, int partitions) {
+    public static Command.CreateTopics topic(String name, int partitions) {
         return new Command.CreateTopics(
                 List.of(NewTopic.of(Uuid.randomUuid(), name, partitions, -1, Map.of())), PoolPolicy.DEFAULT, false);
     }
 
-    static Command.CreateTopics topics(int from, int count, int nameLength) {
+    public static Command.CreateTopics topics(int from, int count, int nameLength) {
         List<NewTopic> topics = new ArrayList<>(count);
         for (int i = from; i < from + count; i++) {
             String digits = Integer.toString(i);
@@ -86,11 +93,11 @@ final class TestClusters {
         return new Command.CreateTopics(topics, PoolPolicy.DEFAULT, false);
     }
 
-    static TopicStore store(Path directory) {
+    public static TopicStore store(Path directory) {
         return store(directory, TopicStore.Settings.DEFAULT.flushTopics());
     }
 
-    static TopicStore store(Path directory, int flushTopics) {
+    public static TopicStore store(Path directory, int flushTopics) {
         return new TopicStore(
                 NodeRuntime.SYSTEM,
                 directory,
@@ -99,12 +106,12 @@ final class TestClusters {
     }
 
     /** Returns storage for one broker session, which keeps no copy. */
-    static BrokerSession.Storage storage(Path parent) {
+    public static BrokerSession.Storage storage(Path parent) {
         return new BrokerSession.Storage(store(parent.resolve("broker-" + Uuid.randomUuid())), Optional.empty());
     }
 
     /** Starts a node on Apache Ratis, with the default settings for topic files. */
-    static QuorumNode node(QuorumConfig config, QuorumNode.FatalListener fatal) throws IOException {
+    public static QuorumNode node(QuorumConfig config, QuorumNode.FatalListener fatal) throws IOException {
         TopicStore topics = new TopicStore(
                 NodeRuntime.SYSTEM,
                 config.directory(),
@@ -114,7 +121,7 @@ final class TestClusters {
     }
 
     /** Returns a controller whose only background duty is fencing. */
-    static ControllerService service(QuorumNode node, LivenessConfig liveness) {
+    public static ControllerService service(QuorumNode node, LivenessConfig liveness) {
         return new ControllerService(
                 node,
                 new ControllerConfig(
@@ -128,14 +135,14 @@ final class TestClusters {
     }
 
     /** Binds a listener whose controller has not started yet. */
-    static ControllerServer server(int nodeId, ServerConfig config, EventLoopGroup group, NetworkListener listener)
-            throws IOException {
+    public static ControllerServer server(
+            int nodeId, ServerConfig config, EventLoopGroup group, NetworkListener listener) throws IOException {
         StartingController starting = new StartingController(nodeId, () -> false, Optional.empty());
         return ControllerServer.bind(starting, ControllerServer.KafkaApis.NONE, config, group, listener);
     }
 
     /** Starts a session that keeps to the given controllers. */
-    static BrokerSession session(
+    public static BrokerSession session(
             SessionConfig config, BrokerSession.Storage storage, List<ControllerChannel> controllers) {
         return BrokerSession.start(
                 NodeRuntime.SYSTEM,

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.Proposal;
-import io.braid.controller.RequestId;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.quorum.message.RecordBatch;
+import io.braid.quorum.raft.MetadataReplica;
+import io.braid.quorum.raft.QuorumListener;
+import io.braid.quorum.store.TopicStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +22,14 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /** A controller's metadata with real topic files and a feed, but without Raft. */
-final class TestReplica implements AutoCloseable {
-    final TopicStore topics;
-    final MetadataReplica replica;
-    final MetadataFeed feed = new MetadataFeed();
+public final class TestReplica implements AutoCloseable {
+    public final TopicStore topics;
+    public final MetadataReplica replica;
+    public final MetadataFeed feed = new MetadataFeed();
     private final Uuid client = Uuid.randomUuid();
     private long index;
 
-    TestReplica(Path directory, int level) {
+    public TestReplica(Path directory, int level) {
         topics = TestClusters.store(directory, 2);
         replica = new MetadataReplica(topics, TestClusters::unexpected);
         replica.addListener(new QuorumListener() {
@@ -40,32 +43,32 @@ final class TestReplica implements AutoCloseable {
         apply(new Command.UnfenceBroker(1, apply(TestClusters.registration(1)).value()));
     }
 
-    CommandResult apply(Command command) {
+    public CommandResult apply(Command command) {
         CommandResult result = replica.apply(++index, () -> new Proposal(new RequestId(client, index, index), command));
         assertThat(result.ok()).as(result.message()).isTrue();
         return result;
     }
 
-    void create(int from, int count) {
+    public void create(int from, int count) {
         apply(TestClusters.topics(from, count, 12));
     }
 
-    void deleteFirst() {
+    public void deleteFirst() {
         TopicImage topic = image().topicsWithPrefix("").get(0);
         apply(new Command.DeleteTopics(List.of(new Command.TopicRef(topic.name(), topic.id()))));
     }
 
-    ClusterImage image() {
+    public ClusterImage image() {
         return replica.state().image();
     }
 
-    static List<Path> topicFiles(Path directory) throws IOException {
+    public static List<Path> topicFiles(Path directory) throws IOException {
         return DurableFiles.list(directory).stream()
                 .filter(file -> file.getFileName().toString().matches("topics-\\w+"))
                 .toList();
     }
 
-    static void flipBit(Path file, int position) throws IOException {
+    public static void flipBit(Path file, int position) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[Math.floorMod(position, bytes.length)] ^= 1;
         Files.write(file, bytes, StandardOpenOption.WRITE);

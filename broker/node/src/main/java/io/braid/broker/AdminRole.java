@@ -25,6 +25,7 @@ import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.ViewIssues;
 import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.resource.LogDisks;
 import io.braid.broker.shard.ConditionalDeletions;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.topic.LogDirs;

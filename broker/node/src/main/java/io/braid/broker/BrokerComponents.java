@@ -18,22 +18,21 @@ import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.component.Component;
-import io.braid.broker.config.LinkLoginKeys;
-import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.RemoteStorageKeys;
-import io.braid.broker.config.RewriteKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.key.LinkLoginKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.key.RewriteKeys;
 import io.braid.broker.delegation.ExpiredTokens;
 import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.empty.EmptyTopics;
 import io.braid.broker.erase.LocalErasures;
 import io.braid.broker.fetch.ViewReaders;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.metrics.Metric;
@@ -48,6 +47,9 @@ import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.PeerHighWatermarks;
+import io.braid.broker.resource.ClientMemory;
+import io.braid.broker.resource.HeapShares;
+import io.braid.broker.resource.RequestPools;
 import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.shard.ErasableShards;
 import io.braid.broker.shard.LeaderBytes;
@@ -180,7 +182,7 @@ record BrokerComponents(
         Set<String> superUsers = AccessConfig.of(config.values()).superUsers();
         return new Registry(metadata, workers, user -> {
             boolean exempt = user.equals(Principal.ANONYMOUS) || superUsers.contains(user.toString());
-            return MemoryKeys.schemaQuota(config.values(), exempt ? "" : user.toString());
+            return MemoryPlan.schemaQuota(config.values(), exempt ? "" : user.toString());
         });
     }
 

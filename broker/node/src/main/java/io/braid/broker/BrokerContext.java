@@ -1,19 +1,22 @@
 package io.braid.broker;
 
 import io.braid.broker.audit.AuditedAuthorizer;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.ShardCoordinatorLog;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.resource.ClientMemory;
+import io.braid.broker.resource.HeapShares;
+import io.braid.broker.resource.RequestPools;
 import io.braid.broker.schema.registry.Registry;
-import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.TopicImage;
 import io.braid.log.config.Durability;

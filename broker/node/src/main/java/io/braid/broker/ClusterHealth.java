@@ -2,7 +2,7 @@ package io.braid.broker;
 
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 
 /**
  * The cluster's health according to one metadata image.

@@ -1,11 +1,13 @@
 package io.braid.broker;
 
-import io.braid.broker.config.BalancerKeys;
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.QuorumKeys;
-import io.braid.broker.config.QuorumVoter;
-import io.braid.broker.config.TopicDefaultKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.QuorumVoter;
+import io.braid.broker.resource.HeapShares;
+import io.braid.broker.start.MetadataStorage;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
@@ -17,12 +19,12 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ControllerConfig;
 import io.braid.quorum.ControllerDiscovery;
 import io.braid.quorum.LivenessConfig;
-import io.braid.quorum.QuorumConfig;
 import io.braid.quorum.QuorumController;
-import io.braid.quorum.QuorumNode;
-import io.braid.quorum.RaftTls;
-import io.braid.quorum.TopicStore;
-import io.braid.quorum.Voter;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.QuorumNode;
+import io.braid.quorum.raft.RaftTls;
+import io.braid.quorum.raft.Voter;
+import io.braid.quorum.store.TopicStore;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -125,7 +127,7 @@ final class ControllerRole {
                 newTopics(config),
                 Optional.of(runtime.randomUuid().toString()),
                 () -> heap.limit(HeapShares.Kind.METADATA),
-                image -> BalancerKeys.settings(config.values(), image));
+                image -> BrokerConfigs.balancer(config.values(), image));
     }
 
     static LivenessConfig liveness(NodeConfig config) {

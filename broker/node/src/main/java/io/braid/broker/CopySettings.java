@@ -4,7 +4,7 @@ import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.ReplicationKeys;
+import io.braid.broker.config.key.ReplicationKeys;
 import io.braid.image.ClusterImage;
 
 /** Computes the effective limits for copying replicas. Dynamic broker configs override static ones. Immutable. */

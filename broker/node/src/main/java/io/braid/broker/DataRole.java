@@ -1,7 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.handler.HandlerTable;
@@ -30,6 +30,7 @@ import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.quota.QuotasPageHandler;
 import io.braid.broker.quota.StoredLimits;
+import io.braid.broker.resource.ClientMemory;
 import io.braid.broker.scan.ListMatchesHandler;
 import io.braid.broker.scan.LocateOffsetsHandler;
 import io.braid.broker.scan.ScanFetchHandler;

@@ -2,13 +2,14 @@ package io.braid.broker;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
 import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.start.NodeStartException;
 import io.braid.broker.topic.CreateTopicsHandler;
 import io.braid.broker.topic.TopicCreator;
 import io.braid.broker.topic.TopicDefaults;

@@ -4,10 +4,11 @@ import io.braid.broker.cleaner.CleanerConfig;
 import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.BrokerConfigs;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DynamicConfigs;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.RewriteKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.RewriteKeys;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.resource.ClientConnections;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 

@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.resource.LogDisks;
 import io.braid.broker.shard.ShardLoads;
 import io.braid.controller.balance.LoadReport;
 import io.braid.image.ClusterImage;

@@ -2,7 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.archive.backup.ArrivalMarks;
 import io.braid.broker.component.Component;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.move.MoveWork;
@@ -15,7 +15,7 @@ import io.braid.broker.shard.ShardMoves;
 import io.braid.controller.Command;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import io.braid.protocol.memory.MemoryShare;
 import java.time.Duration;

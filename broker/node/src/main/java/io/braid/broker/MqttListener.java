@@ -2,9 +2,9 @@ package io.braid.broker;
 
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.data.DataService;
 import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.http.api.HttpAuthenticator;

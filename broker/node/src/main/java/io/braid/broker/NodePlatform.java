@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.resource.DescriptorTable;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.DiskDriver;
@@ -9,7 +10,7 @@ import io.braid.log.disk.SharedMemory;
 import io.braid.log.disk.TmpfsMemory;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.braid.quorum.RaftMember;
+import io.braid.quorum.raft.RaftMember;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;

@@ -2,10 +2,12 @@ package io.braid.broker;
 
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.metrics.NodeMetrics;
-import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.resource.DescriptorWatch;
+import io.braid.broker.resource.HeapShares;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.log.config.LogConfig;
 import io.braid.protocol.network.ReservedPort;
-import io.braid.quorum.QuorumNode;
+import io.braid.quorum.raft.QuorumNode;
 import io.netty.channel.EventLoopGroup;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.braid.broker;
 
-import io.braid.broker.group.OffsetFiles;
-import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.group.store.OffsetFiles;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;

@@ -6,7 +6,7 @@ import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
-import io.braid.controller.LeaderBalance;
+import io.braid.controller.balance.LeaderBalance;
 import io.braid.image.ClusterImage;
 import java.util.Comparator;
 import java.util.List;

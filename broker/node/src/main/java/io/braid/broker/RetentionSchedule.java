@@ -2,7 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.protocol.runtime.NodeRuntime;

@@ -1,8 +1,8 @@
 package io.braid.broker;
 
-import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.PartitionReads;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.broker.topic.LogDirs;
 import io.braid.image.CopyKey;
 import io.braid.log.SharedLog;

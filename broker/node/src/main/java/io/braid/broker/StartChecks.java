@@ -1,10 +1,13 @@
 package io.braid.broker;
 
 import io.braid.broker.archive.restore.RestoreDirectories;
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.QuorumKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.start.MetaProperties;
+import io.braid.broker.start.NodeStartException;
+import io.braid.broker.start.StartFailure;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;

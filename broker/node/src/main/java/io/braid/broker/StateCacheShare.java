@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.Metric;
+import io.braid.broker.resource.HeapShares;
 
 /** Resizes the state cache to the heap that the other kinds of state leave. */
 record StateCacheShare(BrokerContext node) implements Component {

@@ -1,8 +1,8 @@
 package io.braid.broker;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.StreamKeys;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.http.StreamServer;
 import io.braid.broker.http.api.AllowedOrigins;
 import io.braid.broker.http.api.Cluster;

@@ -1,10 +1,10 @@
 package io.braid.broker;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.TopicDefaultKeys;
-import io.braid.broker.config.TopicKeys;
-import io.braid.broker.config.TransactionKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.key.TransactionKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.data.DataService;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.gateway.InternalRequests;

@@ -1,6 +1,6 @@
 package io.braid.broker;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;

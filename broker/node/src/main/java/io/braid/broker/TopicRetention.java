@@ -3,7 +3,7 @@ package io.braid.broker;
 import io.braid.broker.config.OrphanRetention;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.RetentionPause;

@@ -22,6 +22,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.braid.broker.metrics.LiveMetricsRules;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.transaction.TransactionalShards;
@@ -156,6 +157,11 @@ class ArchitectureTest {
                             "io.braid.broker.group",
                             "io.braid.broker.group.assignment",
                             "io.braid.broker.group.consumer",
+                            "io.braid.broker.group.decision",
+                            "io.braid.broker.group.page",
+                            "io.braid.broker.group.record",
+                            "io.braid.broker.group.service",
+                            "io.braid.broker.group.store",
                             "io.braid.broker.group.streams")
                     .and(not(named(COORDINATOR_SHELLS)))
                     .and(not(DescribedPredicate.describe(
@@ -350,7 +356,7 @@ class ArchitectureTest {
     static final ArchRule handlersReachPartitionsThroughResolvedPartition = noClasses()
             .that(not(KNOWS_COPIES))
             .should()
-            .accessTargetWhere(uses(Shards.Snapshots.class, "take", "takeCopy", "producers", "isCached")
+            .accessTargetWhere(uses(ShardSnapshots.class, "take", "takeCopy", "producers", "isCached")
                     .or(uses(Shards.class, "moveLogStart"))
                     .or(uses(TransactionalShards.class, "endIn"))
                     .or(uses(PartitionAppend.class, "<init>"))

@@ -2,10 +2,10 @@ package io.braid.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
-import io.braid.controller.LocalController;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.TopicImage;
 import java.util.List;

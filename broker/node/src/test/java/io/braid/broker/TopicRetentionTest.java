@@ -2,20 +2,20 @@ package io.braid.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorState;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.log.retention.Retention;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Arrays;

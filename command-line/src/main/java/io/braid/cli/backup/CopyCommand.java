@@ -10,7 +10,7 @@ import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.PointRetention;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.store.ObjectStore;

@@ -2,7 +2,7 @@ package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.RestorePoints;
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.cli.console.CliException;

@@ -6,7 +6,7 @@ import io.braid.broker.archive.restore.RestoreDirectories;
 import io.braid.broker.archive.restore.RestorePlan;
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.image.RetentionPause;

@@ -2,12 +2,12 @@ package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.store.ObjectStores;
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
-import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.CliException;
 import io.braid.cli.node.NodeProcess;

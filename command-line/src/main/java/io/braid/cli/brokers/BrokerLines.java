@@ -3,7 +3,7 @@ package io.braid.cli.brokers;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.BrokerImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.braid.cli.brokers;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.NearestName;
-import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.NearestName;
 import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.ClientCommand;

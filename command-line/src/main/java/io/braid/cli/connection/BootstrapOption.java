@@ -1,6 +1,6 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.cli.console.CliException;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import io.braid.protocol.page.PageApis;

@@ -1,7 +1,7 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.config.HostPort;
-import io.braid.broker.config.InvalidValueException;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.InvalidValueException;
 import io.braid.cli.console.CliException;
 import io.braid.client.network.Sockets;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.config.NearestName;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.NearestName;
+import io.braid.broker.config.value.TextFile;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import java.io.IOException;

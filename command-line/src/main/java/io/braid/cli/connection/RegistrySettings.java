@@ -1,10 +1,10 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.SchemaRegistryKeys;
-import io.braid.broker.schema.HttpTransport;
-import io.braid.broker.schema.RegistryConfig;
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.config.key.SchemaRegistryKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.schema.remote.HttpTransport;
+import io.braid.broker.schema.remote.RegistryConfig;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.console.CliException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;

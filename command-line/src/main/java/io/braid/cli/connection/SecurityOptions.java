@@ -1,6 +1,6 @@
 package io.braid.cli.connection;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.client.network.ClientSecurity;

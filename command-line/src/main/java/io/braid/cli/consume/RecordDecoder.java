@@ -3,7 +3,7 @@ package io.braid.cli.consume;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaId;
-import io.braid.broker.schema.SchemaRegistry;
+import io.braid.broker.schema.remote.SchemaRegistry;
 import io.braid.client.RecordHeader;
 import io.braid.client.consumer.ConsumerRecord;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.braid.cli.consume;
 
-import io.braid.broker.schema.RegistryTransport;
-import io.braid.broker.schema.SchemaRegistry;
+import io.braid.broker.schema.remote.RegistryTransport;
+import io.braid.broker.schema.remote.SchemaRegistry;
 import io.braid.cli.connection.BrokerRegistry;
 import io.braid.cli.connection.RegistrySettings;
 import io.braid.cli.console.CliException;

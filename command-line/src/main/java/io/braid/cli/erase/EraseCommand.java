@@ -1,6 +1,6 @@
 package io.braid.cli.erase;
 
-import io.braid.broker.config.Quantities;
+import io.braid.broker.config.value.Quantities;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
 import io.braid.broker.operator.Receipts;

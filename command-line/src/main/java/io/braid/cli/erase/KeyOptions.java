@@ -3,7 +3,7 @@ package io.braid.cli.erase;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.archive.erasure.KeyFile;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.TextFile;
 import io.braid.cli.console.CliException;
 import io.braid.controller.ErasureDecisions;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.TextFile;
 import io.braid.cli.connection.Chunks;
 import io.braid.cli.console.CliException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.braid.cli.help;
 
-import io.braid.broker.config.NearestName;
+import io.braid.broker.config.value.NearestName;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

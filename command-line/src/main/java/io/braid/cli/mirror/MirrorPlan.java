@@ -1,7 +1,7 @@
 package io.braid.cli.mirror;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.mirror.sync.KafkaCatalog;
 import io.braid.broker.mirror.sync.QuotaScope;
 import io.braid.broker.mirror.sync.SettingRules;

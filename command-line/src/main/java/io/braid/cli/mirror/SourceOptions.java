@@ -1,6 +1,6 @@
 package io.braid.cli.mirror;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.cli.connection.ClientOptions;

@@ -1,6 +1,6 @@
 package io.braid.cli.mirror;
 
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.TextFile;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.braid.cli.node;
 
-import io.braid.broker.NodeStartException;
 import io.braid.broker.StartChecks;
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.ConfigProblem;
-import io.braid.broker.config.MqttKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.ShellValues;
-import io.braid.broker.config.StreamKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.ShellValues;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.start.NodeStartException;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.protocol.memory.Parallelism;

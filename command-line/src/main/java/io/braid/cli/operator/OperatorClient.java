@@ -1,6 +1,6 @@
 package io.braid.cli.operator;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operations.QuorumState;
 import io.braid.broker.operations.ReplicaStatuses;
@@ -25,10 +25,10 @@ import io.braid.client.network.ClientSecurity;
 import io.braid.client.network.LoginExchange;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.Proposal;
-import io.braid.controller.ProposalCodec;
-import io.braid.controller.RequestId;
 import io.braid.controller.balance.BalancerStatus;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
+import io.braid.controller.state.RequestId;
 import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
 import io.braid.image.Erasure;

@@ -8,7 +8,7 @@ import io.braid.cli.console.CliException;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.HashMap;
 import java.util.List;

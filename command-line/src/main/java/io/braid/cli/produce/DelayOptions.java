@@ -1,6 +1,6 @@
 package io.braid.cli.produce;
 
-import io.braid.broker.config.Times;
+import io.braid.broker.config.value.Times;
 import io.braid.cli.console.CliException;
 import io.braid.cli.units.Units;
 import io.braid.client.RecordHeader;

@@ -1,14 +1,14 @@
 package io.braid.cli.produce;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.ParsedSchema;
-import io.braid.broker.schema.RegistryClient;
-import io.braid.broker.schema.RegistryTransport;
 import io.braid.broker.schema.SchemaEncoder;
 import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.SchemaSelector;
+import io.braid.broker.schema.remote.RegistryClient;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.connection.BrokerRegistry;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.client.RecordHeader;

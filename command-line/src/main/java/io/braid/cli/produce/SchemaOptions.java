@@ -1,8 +1,8 @@
 package io.braid.cli.produce;
 
-import io.braid.broker.config.RecordPart;
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.schema.SchemaSelector;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.RegistrySettings;
 import io.braid.cli.console.CliException;

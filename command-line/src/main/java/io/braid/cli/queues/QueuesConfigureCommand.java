@@ -1,6 +1,6 @@
 package io.braid.cli.queues;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.ClientCommand;

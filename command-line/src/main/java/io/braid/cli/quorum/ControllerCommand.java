@@ -1,6 +1,6 @@
 package io.braid.cli.quorum;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;

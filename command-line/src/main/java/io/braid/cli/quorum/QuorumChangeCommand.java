@@ -1,7 +1,7 @@
 package io.braid.cli.quorum;
 
-import io.braid.broker.config.InvalidValueException;
-import io.braid.broker.config.QuorumVoter;
+import io.braid.broker.config.value.InvalidValueException;
+import io.braid.broker.config.value.QuorumVoter;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.DryRun;
 import io.braid.image.ControllerImage;

@@ -1,7 +1,7 @@
 package io.braid.cli.rehearse;
 
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.ExitCode;

@@ -1,11 +1,11 @@
 package io.braid.cli.schemas;
 
-import static io.braid.broker.schema.RegistryTransport.segment;
-import static io.braid.broker.schema.RegistryTransport.versionsPath;
+import static io.braid.broker.schema.remote.RegistryTransport.segment;
+import static io.braid.broker.schema.remote.RegistryTransport.versionsPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.schema.remote.RegistryTransport;
 import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.TreeSet;

@@ -1,9 +1,9 @@
 package io.braid.cli.schemas;
 
-import static io.braid.broker.schema.RegistryTransport.versionsPath;
+import static io.braid.broker.schema.remote.RegistryTransport.versionsPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.TextFile;
 import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.schema.SchemaSelector;
 import io.braid.cli.console.CliException;

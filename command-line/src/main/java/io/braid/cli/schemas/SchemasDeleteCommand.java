@@ -1,6 +1,6 @@
 package io.braid.cli.schemas;
 
-import static io.braid.broker.schema.RegistryTransport.segment;
+import static io.braid.broker.schema.remote.RegistryTransport.segment;
 
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;

@@ -1,7 +1,7 @@
 package io.braid.cli.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.connection.RegistrySettings;
 import io.braid.cli.console.CliException;

@@ -1,7 +1,7 @@
 package io.braid.cli.schemas;
 
-import static io.braid.broker.schema.RegistryTransport.segment;
-import static io.braid.broker.schema.RegistryTransport.versionsPath;
+import static io.braid.broker.schema.remote.RegistryTransport.segment;
+import static io.braid.broker.schema.remote.RegistryTransport.versionsPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.cli.console.CliException;

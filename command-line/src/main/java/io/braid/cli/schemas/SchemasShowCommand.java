@@ -1,7 +1,7 @@
 package io.braid.cli.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.schema.RegistryTransport;
+import io.braid.broker.schema.remote.RegistryTransport;
 import io.braid.cli.console.CliException;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;

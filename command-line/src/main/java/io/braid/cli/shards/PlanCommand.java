@@ -7,7 +7,7 @@ import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
 import io.braid.controller.balance.BalancePlan;
 import io.braid.controller.balance.BrokerLoad;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.Map;
 import java.util.TreeMap;

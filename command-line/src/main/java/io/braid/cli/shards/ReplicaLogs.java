@@ -2,7 +2,7 @@ package io.braid.cli.shards;
 
 import io.braid.broker.operations.ReplicaStatuses;
 import io.braid.broker.operator.ShardStatus;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.Comparator;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.braid.controller.Command.ElectReplica;
 import io.braid.controller.Command.Election;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
 import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.braid.cli.shards;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.braid.cli.shards;
 
-import io.braid.broker.config.ReplicationKeys;
+import io.braid.broker.config.key.ReplicationKeys;
 import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.brokers.BrokerSettings;
 import io.braid.cli.connection.ClientCommand;

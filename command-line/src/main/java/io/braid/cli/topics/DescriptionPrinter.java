@@ -1,6 +1,6 @@
 package io.braid.cli.topics;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.broker.operations.KeyIndexState;
 import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.console.Console;

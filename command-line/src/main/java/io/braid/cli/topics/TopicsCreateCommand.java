@@ -1,6 +1,6 @@
 package io.braid.cli.topics;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;

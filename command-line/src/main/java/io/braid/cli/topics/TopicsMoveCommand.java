@@ -10,7 +10,7 @@ import io.braid.controller.Command.MovePartitions;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.braid.cli.units;
 
-import io.braid.broker.config.Times;
+import io.braid.broker.config.value.Times;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.Optional;

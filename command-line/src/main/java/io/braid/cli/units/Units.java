@@ -1,6 +1,6 @@
 package io.braid.cli.units;
 
-import io.braid.broker.config.Quantities;
+import io.braid.broker.config.value.Quantities;
 import io.braid.cli.console.CliException;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.NodeInternals;
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;

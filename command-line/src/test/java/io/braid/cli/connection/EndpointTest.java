@@ -3,7 +3,7 @@ package io.braid.cli.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

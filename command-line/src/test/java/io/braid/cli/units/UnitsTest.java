@@ -3,7 +3,7 @@ package io.braid.cli.units;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.key.NodeKeys;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package io.braid.controller.balance;
 import io.braid.controller.Command.ShardMove;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.braid.controller.balance;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.controller.balance;
 
 import io.braid.controller.balance.LoadReport.HotPartition;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 
 /** Balances traffic with the cheapest move that helps: a leadership, then a replica, then a partition. */

@@ -1,6 +1,6 @@
 package io.braid.quorum.message;
 
-import io.braid.controller.RequestId;
+import io.braid.controller.state.RequestId;
 import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.ByteReader;

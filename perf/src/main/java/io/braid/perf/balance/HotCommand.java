@@ -1,9 +1,9 @@
 package io.braid.perf.balance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.FixedSchedule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.perf.devices;
 
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.load.FixedSchedule;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;

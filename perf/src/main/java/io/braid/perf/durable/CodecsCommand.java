@@ -1,10 +1,10 @@
 package io.braid.perf.durable;
 
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProcessStats;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.PartitionReadiness;
+import io.braid.perf.measure.load.ProducerSettings;
 import io.braid.perf.nodes.Testbed;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.braid.perf.durable;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.OneOf;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Wait;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;

@@ -1,12 +1,12 @@
 package io.braid.perf.durable;
 
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.SendLatencies;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.SendLatencies;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;

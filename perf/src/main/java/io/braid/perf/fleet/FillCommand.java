@@ -2,11 +2,11 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.LiveDirectory;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeTimer;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Testbed;
 import io.braid.perf.wire.Filler;

@@ -2,11 +2,11 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.BrokerName;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Results;
 import io.braid.perf.measure.SecurityOptions;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.nodes.FailureDiagnosis;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeLimits;

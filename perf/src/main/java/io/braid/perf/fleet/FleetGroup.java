@@ -1,9 +1,9 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.GroupMember;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.GroupMember;
+import io.braid.perf.measure.load.LoadTopics;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 

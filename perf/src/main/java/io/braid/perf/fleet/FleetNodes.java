@@ -1,10 +1,10 @@
 package io.braid.perf.fleet;
 
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LiveDirectory;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Wait;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;

@@ -1,8 +1,8 @@
 package io.braid.perf.fleet;
 
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.Range;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.RecordPattern;
 import java.time.Duration;
 import java.util.LinkedHashMap;

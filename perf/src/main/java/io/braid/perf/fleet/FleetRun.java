@@ -2,13 +2,13 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Steps;
 import io.braid.perf.nodes.Steps.StepFailed;

@@ -1,6 +1,6 @@
 package io.braid.perf.fleet;
 
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.RecordPattern;
 import io.braid.perf.wire.Requests;

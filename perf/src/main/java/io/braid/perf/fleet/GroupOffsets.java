@@ -1,7 +1,7 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Requests;
 import java.nio.ByteBuffer;

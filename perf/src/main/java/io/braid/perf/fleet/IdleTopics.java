@@ -2,7 +2,7 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.Api;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

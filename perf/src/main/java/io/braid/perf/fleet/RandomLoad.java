@@ -1,8 +1,8 @@
 package io.braid.perf.fleet;
 
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.FixedSchedule;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

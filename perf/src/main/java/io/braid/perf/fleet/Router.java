@@ -1,8 +1,8 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.Pages;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Trend;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.LoadTopics;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Consumer;

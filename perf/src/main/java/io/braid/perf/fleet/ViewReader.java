@@ -2,8 +2,8 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.Deliveries;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.Deliveries;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.RecordPattern;
 import java.nio.ByteBuffer;
 import java.time.Duration;

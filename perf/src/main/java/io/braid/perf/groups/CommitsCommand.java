@@ -1,13 +1,13 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClusterBenchmark;
+import io.braid.perf.measure.load.FixedSchedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClusterBenchmark;
 import io.braid.perf.wire.Connection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

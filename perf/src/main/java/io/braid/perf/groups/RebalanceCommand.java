@@ -1,12 +1,12 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.ClientMetrics;
-import io.braid.perf.measure.ClusterBenchmark;
-import io.braid.perf.measure.GroupMember;
-import io.braid.perf.measure.KafkaLoadConsumer;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClientMetrics;
+import io.braid.perf.measure.load.ClusterBenchmark;
+import io.braid.perf.measure.load.GroupMember;
+import io.braid.perf.measure.load.KafkaLoadConsumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,15 +1,15 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.ChildProcess;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.measure.VerifyingReader;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadConsumer;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.SendLatencies;
+import io.braid.perf.measure.load.VerifyingReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

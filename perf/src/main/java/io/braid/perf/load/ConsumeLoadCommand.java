@@ -1,10 +1,10 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.measure.VerifyingReader;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadConsumer;
+import io.braid.perf.measure.load.VerifyingReader;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

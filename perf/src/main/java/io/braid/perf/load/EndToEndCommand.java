@@ -1,18 +1,18 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.Range;
-import io.braid.perf.measure.ReceivedSequences;
-import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.measure.VerifyingReader;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.FixedSchedule;
+import io.braid.perf.measure.load.LoadConsumer;
+import io.braid.perf.measure.load.LoadProducer;
+import io.braid.perf.measure.load.ReceivedSequences;
+import io.braid.perf.measure.load.RecordValues;
+import io.braid.perf.measure.load.SendLatencies;
+import io.braid.perf.measure.load.VerifyingReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

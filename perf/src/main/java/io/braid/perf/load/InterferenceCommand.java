@@ -1,12 +1,12 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.ChildProcess;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.FixedSchedule;
-import io.braid.perf.measure.LoadProducer;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendLatencies;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.FixedSchedule;
+import io.braid.perf.measure.load.LoadProducer;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.SendLatencies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadProducer;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 

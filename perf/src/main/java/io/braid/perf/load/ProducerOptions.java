@@ -2,9 +2,9 @@ package io.braid.perf.load;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.OneOf;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.ProducerSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.braid.perf.load;
 
 import io.braid.perf.measure.ClientMemory;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadProducer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;

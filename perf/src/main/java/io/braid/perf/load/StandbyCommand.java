@@ -2,12 +2,12 @@ package io.braid.perf.load;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Wait;
+import io.braid.perf.measure.load.ClusterBenchmark;
+import io.braid.perf.measure.load.FixedSchedule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.braid.perf.nodes;
 
 import io.braid.perf.measure.Benchmark;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.ClientKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

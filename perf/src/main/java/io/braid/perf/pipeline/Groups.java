@@ -1,11 +1,11 @@
 package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.Deliveries;
-import io.braid.perf.measure.GroupMember;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.Wait;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.Deliveries;
+import io.braid.perf.measure.load.GroupMember;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

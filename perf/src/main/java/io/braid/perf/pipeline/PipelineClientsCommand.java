@@ -2,13 +2,13 @@ package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.PartitionReadiness;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.FailureDiagnosis;
 import io.braid.perf.nodes.LocalCluster;

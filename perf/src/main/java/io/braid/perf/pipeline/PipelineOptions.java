@@ -1,8 +1,8 @@
 package io.braid.perf.pipeline;
 
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.Range;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadTopics;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,12 +1,12 @@
 package io.braid.perf.profile;
 
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.SendLatencies;
-import io.braid.perf.measure.VerifyingReader;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadConsumer;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.SendLatencies;
+import io.braid.perf.measure.load.VerifyingReader;
 import io.braid.perf.nodes.Testbed;
 import java.time.Duration;
 import java.util.Map;

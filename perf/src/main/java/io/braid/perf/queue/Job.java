@@ -1,6 +1,6 @@
 package io.braid.perf.queue;
 
-import io.braid.perf.measure.Deliveries;
+import io.braid.perf.measure.load.Deliveries;
 import java.nio.ByteBuffer;
 
 /**

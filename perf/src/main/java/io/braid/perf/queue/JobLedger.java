@@ -1,7 +1,7 @@
 package io.braid.perf.queue;
 
-import io.braid.perf.measure.Deliveries;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.Deliveries;
 
 /** Numbers the jobs of one queue, and counts repeated and reordered deliveries. Thread-safe. */
 final class JobLedger extends Deliveries {

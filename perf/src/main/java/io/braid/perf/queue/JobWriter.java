@@ -1,6 +1,6 @@
 package io.braid.perf.queue;
 
-import io.braid.perf.measure.FixedSchedule;
+import io.braid.perf.measure.load.FixedSchedule;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;

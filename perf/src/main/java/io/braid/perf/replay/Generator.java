@@ -1,7 +1,7 @@
 package io.braid.perf.replay;
 
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.load.FixedSchedule;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.braid.perf.replay;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ChildProcess;
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClusterBenchmark;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,11 +1,11 @@
 package io.braid.perf.routing;
 
 import io.braid.client.producer.Producer;
-import io.braid.perf.measure.Acknowledgments;
-import io.braid.perf.measure.BraidLoadProducer;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.Acknowledgments;
+import io.braid.perf.measure.load.BraidLoadProducer;
+import io.braid.perf.measure.load.LoadProducer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

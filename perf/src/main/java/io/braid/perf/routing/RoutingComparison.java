@@ -1,8 +1,8 @@
 package io.braid.perf.routing;
 
-import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.load.Acknowledgments;
 import java.util.List;
 
 /**

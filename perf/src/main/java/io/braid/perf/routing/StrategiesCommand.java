@@ -1,13 +1,13 @@
 package io.braid.perf.routing;
 
 import io.braid.client.producer.ProducerRecord;
-import io.braid.perf.measure.Acknowledgments;
-import io.braid.perf.measure.BraidLoadProducer;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.load.Acknowledgments;
+import io.braid.perf.measure.load.BraidLoadProducer;
+import io.braid.perf.measure.load.LoadProducer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
 package io.braid.perf.scaling;
 
-import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadProducer;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProcessStats;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
-import io.braid.perf.measure.SteadyLoad;
+import io.braid.perf.measure.load.Acknowledgments;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadProducer;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.PartitionReadiness;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.SteadyLoad;
 import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.braid.perf.scaling;
 
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeTimer;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.PartitionReadiness;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.FailureDiagnosis;
 import io.braid.perf.nodes.LocalCluster;

@@ -1,9 +1,9 @@
 package io.braid.perf.streams;
 
 import io.braid.perf.measure.BrokerMemory;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.FixedSchedule;
 import io.braid.perf.nodes.Ports;
 import io.netty.channel.EventLoop;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.braid.perf.transactions;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClusterBenchmark;
+import io.braid.perf.measure.load.LoadTopics;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

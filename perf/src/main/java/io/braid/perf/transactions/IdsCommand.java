@@ -1,7 +1,7 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.ClusterBenchmark;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import io.braid.perf.wire.RequestWindow;

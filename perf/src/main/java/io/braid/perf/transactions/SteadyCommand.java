@@ -1,10 +1,10 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClusterBenchmark;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

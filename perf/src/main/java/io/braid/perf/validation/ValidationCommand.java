@@ -2,13 +2,13 @@ package io.braid.perf.validation;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Benchmark;
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ProcessStats;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadProducer;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.SendFailures;
 import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

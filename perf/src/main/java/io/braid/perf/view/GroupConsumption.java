@@ -2,10 +2,10 @@ package io.braid.perf.view;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientMemory;
-import io.braid.perf.measure.ClientMetrics;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.ClientMetrics;
 import io.braid.perf.nodes.LocalCluster;
 import java.time.Duration;
 import java.util.Map;

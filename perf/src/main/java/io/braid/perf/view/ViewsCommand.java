@@ -2,14 +2,14 @@ package io.braid.perf.view;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Benchmark;
-import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LiveDirectory;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.Range;
-import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Results;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
+import io.braid.perf.measure.load.RecordValues;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeOptions;
 import io.braid.perf.nodes.Testbed;

@@ -1,7 +1,7 @@
 package io.braid.perf.wire;
 
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.LoadTopics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.wire.RecordPattern;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadTopics;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

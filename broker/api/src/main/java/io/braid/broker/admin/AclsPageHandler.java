@@ -5,7 +5,7 @@ import io.braid.broker.acl.AclFilters;
 import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
-import io.braid.image.AclGrant;
+import io.braid.image.acl.AclGrant;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;

@@ -6,7 +6,7 @@ import io.braid.broker.handler.CommandBatch;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
-import io.braid.image.HostPattern;
+import io.braid.image.acl.HostPattern;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

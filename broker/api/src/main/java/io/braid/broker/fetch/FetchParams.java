@@ -1,6 +1,6 @@
 package io.braid.broker.fetch;
 
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.shard.read.ReaderTrails;
 import io.braid.image.TopicImage;
 import java.util.function.Predicate;
 

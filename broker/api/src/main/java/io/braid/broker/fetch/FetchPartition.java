@@ -1,8 +1,8 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.DataSignal;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.TopicImage;
 import io.braid.log.read.EpochEnd;

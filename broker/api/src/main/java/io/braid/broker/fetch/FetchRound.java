@@ -4,14 +4,14 @@ import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.ReadQuota;
-import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
@@ -169,7 +169,7 @@ final class FetchRound {
     }
 
     /** Runs with exclusive access to the partition's shard. */
-    private void capture(Shards.Snapshots shard, FetchPartition p, ColdPartitions cold) {
+    private void capture(ShardSnapshots shard, FetchPartition p, ColdPartitions cold) {
         p.armSignal();
         // If the connection was closed during this pass, the removal of the interest may already have run.
         FetchInterest interest = p.interestShard() == FetchPartition.NO_SHARD ? null : p.interest();

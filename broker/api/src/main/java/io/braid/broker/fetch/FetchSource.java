@@ -1,8 +1,8 @@
 package io.braid.broker.fetch;
 
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.view.ViewReader;
 import io.braid.image.TopicImage;
@@ -52,7 +52,7 @@ interface FetchSource {
      * @param interest notified of later changes; null for none
      */
     void snapshot(
-            Shards.Snapshots shard,
+            ShardSnapshots shard,
             FetchPartition p,
             boolean followerRead,
             FetchInterest interest,

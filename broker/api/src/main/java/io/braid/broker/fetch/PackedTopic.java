@@ -2,8 +2,8 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.replica.TopicInterest;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placements;
 import io.braid.protocol.fetch.FetchKey;
 import java.util.Queue;
 import org.agrona.collections.IntArrayQueue;

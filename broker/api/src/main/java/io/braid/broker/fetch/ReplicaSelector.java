@@ -2,7 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.braid.broker.keyread;
 
 import io.braid.broker.keyread.PartitionRead.Outcome;
-import io.braid.broker.shard.KeyedAppend;
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.append.KeyedAppend;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.KeyCheck.Found;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;

@@ -1,10 +1,10 @@
 package io.braid.broker.keyread;
 
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.image.TopicImage;
 import io.braid.log.keys.KeyLookup;
 import io.braid.log.keys.RecordCopy;
@@ -62,7 +62,7 @@ final class PartitionRead extends ResolvedPartition {
         this.header = shard.header().isEmpty() ? null : shard.header().getBytes(StandardCharsets.UTF_8);
     }
 
-    void capture(Shards.Snapshots snapshots, ColdPartitions cold) {
+    void capture(ShardSnapshots snapshots, ColdPartitions cold) {
         erasures = snapshots.erasures();
         compactedEnd = -1;
         takeStored(snapshots, -1, false, null, cold, taken -> snapshot = taken);
@@ -72,7 +72,7 @@ final class PartitionRead extends ResolvedPartition {
         }
     }
 
-    void cache(Shards.Snapshots snapshots) {
+    void cache(ShardSnapshots snapshots) {
         snapshots.cache(topicId(), storedAs());
     }
 

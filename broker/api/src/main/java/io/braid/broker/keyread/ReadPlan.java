@@ -1,9 +1,9 @@
 package io.braid.broker.keyread;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocations;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocations;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;

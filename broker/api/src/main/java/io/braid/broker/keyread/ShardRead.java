@@ -1,8 +1,8 @@
 package io.braid.broker.keyread;
 
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.image.TopicImage;
 import io.braid.log.keys.KeyIndexView;
 import io.braid.log.keys.KeyLookup;
@@ -70,7 +70,7 @@ final class ShardRead {
     }
 
     /** Takes the snapshots, with exclusive access to the shard. */
-    void capture(Shards.Snapshots shard) {
+    void capture(ShardSnapshots shard) {
         KeyPlacement placement = topic.keyPlacement();
         // A version must not ignore a record that was misplaced just before the partitioner was set.
         boolean mayHaveMisplaced = placement.hasHomes() && !placement.isHomeComplete();

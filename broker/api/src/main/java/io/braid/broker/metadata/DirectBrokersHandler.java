@@ -2,10 +2,10 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.ListenerKeys;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.value.Listener;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.protocol.network.RequestContext;

@@ -3,7 +3,7 @@ package io.braid.broker.metadata;
 import io.braid.broker.handler.GatewayView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

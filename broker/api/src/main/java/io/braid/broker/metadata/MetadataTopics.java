@@ -1,7 +1,7 @@
 package io.braid.broker.metadata;
 
-import io.braid.image.Placement;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacementTag;
 import java.nio.ByteBuffer;

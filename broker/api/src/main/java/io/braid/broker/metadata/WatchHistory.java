@@ -2,8 +2,8 @@ package io.braid.broker.metadata;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.memory.MemoryShare;
 import java.util.ArrayDeque;

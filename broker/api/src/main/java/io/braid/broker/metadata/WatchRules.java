@@ -1,10 +1,10 @@
 package io.braid.broker.metadata;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.watch.MetadataWatchResponse.Rule;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.braid.broker.metadata;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Placement;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

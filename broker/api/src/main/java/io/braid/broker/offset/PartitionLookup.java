@@ -4,11 +4,12 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -81,7 +82,7 @@ public record PartitionLookup(Shards shards, MetadataSource metadata, Authorizer
         snapshot(requested, caller, operation, this::captureAsLeader, then);
     }
 
-    private <T> void captureAsLeader(Shards.Snapshots snapshots, RequestedPartition<T> a, ColdPartitions cold) {
+    private <T> void captureAsLeader(ShardSnapshots snapshots, RequestedPartition<T> a, ColdPartitions cold) {
         a.archivedLsn = a.found.isView() ? -1 : snapshots.archivedLsn();
         LeaderSnapshots leader = new LeaderSnapshots(shards, metadata::image);
         leader.take(snapshots, a.found, a, a.currentLeaderEpoch, cold, now -> a.snapshot = now);

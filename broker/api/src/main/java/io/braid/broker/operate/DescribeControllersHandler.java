@@ -1,7 +1,7 @@
 package io.braid.broker.operate;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.HostPort;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.image.ClusterImage;

@@ -8,7 +8,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
 import io.braid.controller.PoolPolicy;
-import io.braid.controller.ProposalCodec;
+import io.braid.controller.state.ProposalCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;

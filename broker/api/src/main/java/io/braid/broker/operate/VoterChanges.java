@@ -1,8 +1,8 @@
 package io.braid.broker.operate;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.HostPort;
-import io.braid.broker.config.QuorumVoter;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.QuorumVoter;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;

@@ -14,7 +14,7 @@ interface AppendCall {
      * @param error NONE, or the reason to reject every batch
      * @param transactionalId null without a transaction
      * @param zstd whether the client's protocol version supports zstd
-     * @param announced see {@link io.braid.broker.shard.TransactionalWriter}
+     * @param announced see {@link io.braid.broker.shard.append.TransactionalWriter}
      * @param copiedVersion see {@link DeadLetterRequest}
      */
     record Options(

@@ -1,6 +1,6 @@
 package io.braid.broker.produce;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.protocol.message.ShareExtensions;
 import java.io.IOException;
 import java.io.InputStream;

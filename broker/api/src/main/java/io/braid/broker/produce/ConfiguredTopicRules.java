@@ -1,8 +1,8 @@
 package io.braid.broker.produce;
 
-import io.braid.broker.config.SchemaValidation;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.value.SchemaValidation;
 import io.braid.broker.quota.StoredLimits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;

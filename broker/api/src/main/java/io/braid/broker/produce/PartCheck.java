@@ -2,10 +2,10 @@ package io.braid.broker.produce;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.braid.broker.config.RecordPart;
-import io.braid.broker.config.SchemaValidation;
-import io.braid.broker.config.SubjectStrategy;
 import io.braid.broker.config.TopicSettings;
+import io.braid.broker.config.key.RecordPart;
+import io.braid.broker.config.value.SchemaValidation;
+import io.braid.broker.config.value.SubjectStrategy;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.ParsedSchema;
 import io.braid.broker.schema.SchemaException;

@@ -1,11 +1,11 @@
 package io.braid.broker.produce;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
-import io.braid.quorum.ImageListener;
+import io.braid.quorum.session.ImageListener;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.braid.broker.produce;
 
-import io.braid.broker.config.RecordPart;
 import io.braid.broker.config.TopicSettings;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.schema.ParsedSchema;
 import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.SchemaFormat;

@@ -8,7 +8,7 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ConfigResourceType;
-import io.braid.image.HostPattern;
+import io.braid.image.acl.HostPattern;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.TopicRanges;
@@ -81,7 +81,7 @@ final class ListedOffsets {
                 service.readers());
     }
 
-    private void take(Shards.Snapshots shard, int index, ColdPartitions cold) {
+    private void take(ShardSnapshots shard, int index, ColdPartitions cold) {
         NamedPartition name = listed.get(index);
         shard.takeCopy(name.topicId(), name.partition(), cold, now -> snapshots[index] = now);
     }

@@ -2,9 +2,9 @@ package io.braid.broker.scan;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.RangeSnapshot;
-import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.RangeSnapshot;
+import io.braid.broker.shard.read.SharedLogSnapshot;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;

@@ -1,6 +1,6 @@
 package io.braid.broker.scan;
 
-import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.read.CommittedLog;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;

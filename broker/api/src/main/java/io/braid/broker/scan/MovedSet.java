@@ -1,6 +1,6 @@
 package io.braid.broker.scan;
 
-import io.braid.image.Relocations;
+import io.braid.image.placement.Relocations;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import java.util.stream.IntStream;

@@ -1,9 +1,9 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.RangeSnapshot;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.RangeSnapshot;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.log.read.PartitionView;

@@ -3,7 +3,7 @@ package io.braid.broker.scan;
 import io.braid.broker.access.Caller;
 import io.braid.broker.fetch.FetchBudget;
 import io.braid.broker.handler.DataSignal;
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.shard.read.ReaderTrails;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;

@@ -1,10 +1,10 @@
 package io.braid.broker.scan;
 
-import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.CommandId;
@@ -102,7 +102,7 @@ final class ScanOutcomes {
         reads.start(shards, count <= FEW_PARTITIONS, ScanOutcomes::capture, onDone);
     }
 
-    private static void capture(Shards.Snapshots shard, Query query, ColdPartitions cold) {
+    private static void capture(ShardSnapshots shard, Query query, ColdPartitions cold) {
         Uuid topicId = query.scan.topicId(query.partition);
         int storedAs = query.scan.storedAs(query.partition);
         query.readable = !query.transactional && !shard.isCached(topicId, storedAs);

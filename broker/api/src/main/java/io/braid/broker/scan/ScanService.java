@@ -9,10 +9,10 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.pattern.ScanPattern;
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.ExpiryKeys;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.ShardSnapshots;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
@@ -48,7 +48,7 @@ public record ScanService(
         SkippedRecords skipped) {
 
     /** Passes a shard's committed log to a function on the shard thread. Fails unless this broker is its settled leader. */
-    <T> CompletableFuture<T> capture(int shardId, BiFunction<Shards.Snapshots, CommittedLog, T> read) {
+    <T> CompletableFuture<T> capture(int shardId, BiFunction<ShardSnapshots, CommittedLog, T> read) {
         CompletableFuture<T> result = new CompletableFuture<>();
         shards.read(
                 shardId,

@@ -1,7 +1,7 @@
 package io.braid.broker.scan;
 
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.ReaderTrails;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;

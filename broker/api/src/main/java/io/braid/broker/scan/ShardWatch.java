@@ -1,9 +1,9 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.handler.DataSignal;
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.ShardSnapshots;
+import io.braid.broker.shard.read.ViewMarks;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.log.read.LogOrderReader;
 import io.braid.protocol.scan.ShardPosition;
@@ -65,7 +65,7 @@ final class ShardWatch implements FetchInterest {
     }
 
     /** Registers with the shard and gives all cursors the same snapshot. Requires exclusive access to the shard. */
-    void capture(Shards.Snapshots shard, List<ShardCursor> cursors, ScannedKeys wanted, long nowNs) {
+    void capture(ShardSnapshots shard, List<ShardCursor> cursors, ScannedKeys wanted, long nowNs) {
         long from = Long.MAX_VALUE;
         for (ShardCursor cursor : cursors) {
             long offset = cursor.position().offset();

@@ -1,8 +1,8 @@
 package io.braid.broker.telemetry;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.TelemetryKeys;
+import io.braid.broker.config.key.TelemetryKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.Scheduler;
 import io.braid.image.ClusterImage;

@@ -2,8 +2,8 @@ package io.braid.broker.telemetry;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.audit.AuditLog;
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.TelemetryKeys;
+import io.braid.broker.config.key.TelemetryKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.protocol.network.RequestContext;

@@ -1,9 +1,9 @@
 package io.braid.broker.telemetry;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.MemoryPlan;
-import io.braid.broker.config.TelemetryKeys;
+import io.braid.broker.config.key.TelemetryKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.protocol.Principal;
 import io.braid.protocol.memory.MemoryShare;

@@ -3,7 +3,7 @@ package io.braid.broker.telemetry;
 import io.braid.broker.audit.AuditLog;
 import io.braid.broker.config.ClientMetricsConfigs;
 import io.braid.broker.config.ClientMetricsConfigs.Subscription;
-import io.braid.broker.config.ConfigException;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.image.ClusterImage;
 import io.braid.image.ResourceConfig;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.braid.broker.topic;
 
-import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigProblem;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.braid.broker.topic;
 
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataShares;

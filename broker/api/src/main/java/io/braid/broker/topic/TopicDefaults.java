@@ -1,9 +1,9 @@
 package io.braid.broker.topic;
 
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.RuleKeys;
-import io.braid.broker.config.TopicDefaultKeys;
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.controller.NewTopic;
 import io.braid.image.Configs;
 import io.braid.image.PrefixRules;

@@ -13,11 +13,11 @@ import io.braid.broker.metadata.ShardReadiness;
 import io.braid.broker.topic.LogDirs;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.LocalController;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import io.braid.image.CopyKey;
-import io.braid.image.ResourceName;
 import io.braid.image.TopicImage;
+import io.braid.image.acl.ResourceName;
 import io.braid.protocol.Api;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
@@ -111,7 +111,7 @@ public class Fixture implements MetadataSource {
     private NodeConfig node() {
         try {
             return NodeConfig.parse(config);
-        } catch (io.braid.broker.config.ConfigException e) {
+        } catch (io.braid.broker.config.value.ConfigException e) {
             throw new AssertionError(e);
         }
     }

@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.HeldPartition;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.RangeSnapshot;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.HeldPartition;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.RangeSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
+import io.braid.broker.shard.read.SharedLogSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.FetchInterests;
 import io.braid.broker.view.SkippedRecords;
@@ -21,15 +22,15 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
-import io.braid.image.Location;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
-import io.braid.image.PoolClass;
-import io.braid.image.Relocation;
-import io.braid.image.Relocations;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Location;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
+import io.braid.image.placement.PoolClass;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.Relocations;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.keys.KeyIndexView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
@@ -427,7 +428,7 @@ class PackedSessionTest {
         }
     }
 
-    private final class FakeShard implements Shards.Snapshots {
+    private final class FakeShard implements ShardSnapshots {
         final FetchInterests interests = new FetchInterests();
 
         @Override

@@ -3,9 +3,9 @@ package io.braid.broker.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;

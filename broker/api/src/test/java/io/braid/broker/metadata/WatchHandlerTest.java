@@ -17,7 +17,7 @@ import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.MetadataWatchResponse.Coverage;
 import io.braid.protocol.watch.WatchApi;
-import io.braid.quorum.ImageListener;
+import io.braid.quorum.session.ImageListener;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.Configs;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.log.config.Durability;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPartitioner;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.handler.TransactionVersion;
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import io.braid.image.Configs;

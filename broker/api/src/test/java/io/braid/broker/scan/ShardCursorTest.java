@@ -2,10 +2,10 @@ package io.braid.broker.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.shard.CommittedLog;
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.SharedLogSnapshot;
-import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.SharedLogSnapshot;
+import io.braid.broker.shard.read.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;

@@ -248,10 +248,10 @@ class CreateTopicsHandlerTest {
 
     // ---- helpers
 
-    private static io.braid.broker.config.ConfigValues values() {
+    private static io.braid.broker.config.value.ConfigValues values() {
         try {
             return io.braid.broker.config.NodeConfig.parse(Map.of()).values();
-        } catch (io.braid.broker.config.ConfigException e) {
+        } catch (io.braid.broker.config.value.ConfigException e) {
             throw new AssertionError(e);
         }
     }

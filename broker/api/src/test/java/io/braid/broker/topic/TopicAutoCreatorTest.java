@@ -3,9 +3,9 @@ package io.braid.broker.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.admin.Fixture;
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -109,7 +109,7 @@ class TopicAutoCreatorTest {
         };
     }
 
-    private static io.braid.broker.config.ConfigValues values() {
+    private static io.braid.broker.config.value.ConfigValues values() {
         try {
             return NodeConfig.parse(Map.of()).values();
         } catch (ConfigException e) {

@@ -1,5 +1,13 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigType;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,19 @@
 package io.braid.broker.config;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.broker.config.key.BalancerKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigAlias;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.controller.balance.BalancerSettings;
+import io.braid.image.ClusterImage;
+import io.braid.image.ConfigResourceType;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -184,5 +197,23 @@ public final class BrokerConfigs {
 
     private static boolean isDynamic(ConfigKey<?> key) {
         return key.change() == ConfigKey.Change.AT_RUN_TIME;
+    }
+
+    /** Returns a controller's static settings of the balancer, overridden by the cluster's dynamic defaults. */
+    public static BalancerSettings balancer(ConfigValues node, ClusterImage image) {
+        BrokerConfigs configs = new BrokerConfigs(node);
+        DynamicConfigs dynamic = new DynamicConfigs(Map.of(), image.config(ConfigResourceType.BROKER, ""));
+        return new BalancerSettings(
+                configs.effective(BalancerKeys.MODE, dynamic),
+                configs.effective(BalancerKeys.SETTLE_MS, dynamic),
+                configs.effective(BalancerKeys.COOLDOWN_MS, dynamic),
+                configs.effective(BalancerKeys.BROKER_LOST_MS, dynamic),
+                configs.effective(BalancerKeys.TOLERANCE, dynamic) / BalancerKeys.PERCENT,
+                configs.effective(BalancerKeys.MIN_TRAFFIC, dynamic),
+                configs.effective(BalancerKeys.MIN_BYTES, dynamic),
+                configs.effective(BalancerKeys.DISK_LIMIT, dynamic) / BalancerKeys.PERCENT,
+                configs.effective(BalancerKeys.MAX_COPIES, dynamic),
+                configs.effective(BalancerKeys.COPY_RATE, dynamic),
+                node.get(QuorumKeys.AUTO_LEADER_REBALANCE));
     }
 }

@@ -1,5 +1,8 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigProblem;
 import java.util.Arrays;
 import java.util.Optional;
 

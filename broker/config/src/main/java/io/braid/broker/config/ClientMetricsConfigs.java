@@ -1,12 +1,17 @@
 package io.braid.broker.config;
 
-import static io.braid.broker.config.ConfigKey.key;
-import static io.braid.broker.config.ConfigTable.section;
-import static io.braid.broker.config.ConfigType.integer;
-import static io.braid.broker.config.ConfigType.require;
-import static io.braid.broker.config.ConfigType.setOf;
+import static io.braid.broker.config.value.ConfigKey.key;
+import static io.braid.broker.config.value.ConfigTable.section;
+import static io.braid.broker.config.value.ConfigType.integer;
+import static io.braid.broker.config.value.ConfigType.require;
+import static io.braid.broker.config.value.ConfigType.setOf;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigTable;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.pattern.ClientPattern;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +60,7 @@ public final class ClientMetricsConfigs {
                     }),
             "The clients that the subscription applies to. If not set, it applies to all clients.");
 
-    static final ConfigTable TABLE = ConfigTable.of(
+    public static final ConfigTable TABLE = ConfigTable.of(
             "client metrics",
             section(
                     "Subscription settings",

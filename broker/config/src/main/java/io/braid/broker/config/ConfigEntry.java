@@ -1,5 +1,9 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigAlias;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigType;
 import io.braid.log.config.Durability;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,12 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.QuorumVoter;
 import io.braid.log.LogDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigType;
+import io.braid.broker.config.value.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,6 +1,12 @@
 package io.braid.broker.config;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.broker.config.key.GroupBounds;
+import io.braid.broker.config.key.GroupKeys;
+import io.braid.broker.config.key.StreamsGroupKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

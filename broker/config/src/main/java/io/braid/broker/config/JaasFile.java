@@ -1,5 +1,11 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.key.ShellValues;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.Listener;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,5 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.Role;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.value.ConfigType;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.QuorumVoter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,14 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.NearestName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

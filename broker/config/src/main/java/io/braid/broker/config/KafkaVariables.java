@@ -1,5 +1,11 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

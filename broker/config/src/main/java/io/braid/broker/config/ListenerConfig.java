@@ -1,5 +1,16 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigTable;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Listener;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +26,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * {@code KEY}. Immutable.
  */
 public final class ListenerConfig {
-    static final String PREFIX = "listener.name.";
+    static final String PREFIX = ConfigTable.LISTENER_PREFIX;
 
     /** The name of {@code admin.listener} in per-listener keys. */
     static final String ADMIN = "ADMIN";

@@ -1,5 +1,8 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 

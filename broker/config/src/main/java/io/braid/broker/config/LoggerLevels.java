@@ -1,10 +1,13 @@
 package io.braid.broker.config;
 
-import static io.braid.broker.config.ConfigType.oneOf;
+import static io.braid.broker.config.value.ConfigType.oneOf;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

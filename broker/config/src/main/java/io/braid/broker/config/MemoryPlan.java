@@ -1,5 +1,14 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.CoordinatorKeys;
+import io.braid.broker.config.key.MemoryKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.key.TelemetryKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.controller.SchemaQuota;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.memory.MemoryShare.Kind;
 import java.util.Arrays;
@@ -130,5 +139,10 @@ public record MemoryPlan(ConfigValues values, long heapBytes, long directBytes) 
                 .filter(share -> share.kind() == kind)
                 .mapToLong(bytes)
                 .sum();
+    }
+
+    /** Returns the limit for an owner's changes to the schema registry. The owner "" may use the entire limit. */
+    public static SchemaQuota schemaQuota(ConfigValues values, String owner) {
+        return new SchemaQuota(owner, of(values).bytes(MemoryShare.SCHEMAS));
     }
 }

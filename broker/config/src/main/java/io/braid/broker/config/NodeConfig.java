@@ -1,5 +1,17 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.QuorumVoter;
+import io.braid.broker.config.value.Role;
 import io.braid.protocol.memory.Parallelism;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;

@@ -1,5 +1,26 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.CoordinatorKeys;
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.key.ReplicationKeys;
+import io.braid.broker.config.key.RewriteKeys;
+import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.key.StreamsGroupKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.ProxyUrl;
+import io.braid.broker.config.value.QuorumVoter;
+import io.braid.broker.config.value.Role;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,5 +1,16 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.AccessKeys;
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.ShellValues;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

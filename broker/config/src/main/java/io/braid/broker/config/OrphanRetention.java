@@ -1,5 +1,7 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Map;

@@ -1,5 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.Listener;
 import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 

@@ -1,5 +1,16 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigType;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

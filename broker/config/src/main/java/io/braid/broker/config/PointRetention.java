@@ -1,5 +1,7 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.value.ConfigValues;
 import java.util.concurrent.TimeUnit;
 
 /** The times for which all restore points, the first of each day, and the first of each week are kept. */

@@ -1,5 +1,7 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.broker.config.key.QueueKeys;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;

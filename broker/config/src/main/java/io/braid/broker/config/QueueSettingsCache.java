@@ -1,5 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QueueKeys;
+import io.braid.broker.config.key.QueueSettings;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
 import java.util.HashMap;
@@ -38,7 +43,7 @@ public final class QueueSettingsCache {
         return known;
     }
 
-    QueueSettings resolve(Map<String, String> overrides) {
+    public QueueSettings resolve(Map<String, String> overrides) {
         int locks = get(QueueKeys.PARTITION_MAX_RECORD_LOCKS, overrides);
         int tenantLocks = get(QueueKeys.TENANT_MAX_RECORD_LOCKS, overrides);
         long backoffMs = get(QueueKeys.RETRY_BACKOFF_MS, overrides);

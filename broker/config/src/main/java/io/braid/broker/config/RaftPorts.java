@@ -1,5 +1,11 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.value.ConfigType;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.QuorumVoter;
+import io.braid.broker.config.value.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

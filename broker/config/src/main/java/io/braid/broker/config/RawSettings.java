@@ -1,5 +1,13 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.AccessKeys;
+import io.braid.broker.config.key.KafkaKeys;
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.QuorumKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

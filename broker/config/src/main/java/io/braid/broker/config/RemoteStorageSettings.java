@@ -1,5 +1,9 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.key.RewriteKeys;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.StoreUrl;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -31,7 +35,7 @@ public record RemoteStorageSettings(
      *
      * @param md5 whether uploads carry an MD5 instead of a CRC32C
      * @param encryption the value of the header {@code x-amz-server-side-encryption}
-     * @param proxy a {@link ProxyUrl}, or {@link ProxyUrl#NONE}
+     * @param proxy a {@code ProxyUrl}, or {@code ProxyUrl.NONE}
      */
     public record S3(
             Optional<URI> endpoint,

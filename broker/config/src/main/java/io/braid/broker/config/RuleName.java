@@ -1,5 +1,6 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.image.PrefixRules;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;

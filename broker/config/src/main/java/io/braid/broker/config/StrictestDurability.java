@@ -1,5 +1,7 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.PrefixRules;

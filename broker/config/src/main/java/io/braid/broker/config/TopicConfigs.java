@@ -1,6 +1,15 @@
 package io.braid.broker.config;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.RecordPart;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigTable;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.PrefixRules;
 import io.braid.image.StreamSettings;
 import io.braid.log.compact.TopicCompaction;

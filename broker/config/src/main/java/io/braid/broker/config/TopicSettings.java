@@ -1,5 +1,8 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.RecordPart;
+import io.braid.broker.config.value.SchemaValidation;
+import io.braid.broker.config.value.SubjectStrategy;
 import io.braid.log.compact.TopicCompaction;
 import io.braid.log.config.Durability;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.value.ConfigProblem;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

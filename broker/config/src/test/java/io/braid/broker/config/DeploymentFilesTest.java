@@ -2,6 +2,7 @@ package io.braid.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.config.key.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,11 @@ package io.braid.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
+import io.braid.broker.config.value.Listener;
 import io.braid.log.disk.CheckedProperties;
 import java.io.IOException;
 import java.net.InetAddress;

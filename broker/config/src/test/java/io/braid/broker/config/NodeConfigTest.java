@@ -3,6 +3,10 @@ package io.braid.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.Listener;
+import io.braid.broker.config.value.QuorumVoter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,10 @@ package io.braid.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.StoreUrl;
 import java.net.URL;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -3,6 +3,11 @@ package io.braid.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ListEdit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

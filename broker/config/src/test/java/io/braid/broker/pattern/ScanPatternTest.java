@@ -2,7 +2,7 @@ package io.braid.broker.pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;

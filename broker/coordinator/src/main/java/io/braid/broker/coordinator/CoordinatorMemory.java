@@ -1,8 +1,8 @@
 package io.braid.broker.coordinator;
 
-import io.braid.broker.config.AccessKeys;
-import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.MemoryPlan;
+import io.braid.broker.config.key.AccessKeys;
+import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.protocol.limit.LogLimiter;
 import io.braid.protocol.memory.MemoryShare;
 import java.util.Map;

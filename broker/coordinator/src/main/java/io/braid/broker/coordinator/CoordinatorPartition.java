@@ -1,6 +1,6 @@
 package io.braid.broker.coordinator;
 
-import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.image.ClusterImage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.braid.broker.coordinator;
 
 import io.braid.broker.handler.Futures;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.braid.broker.coordinator;
 
-import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.CoordinatorMemory.Share;
 import io.braid.protocol.invariant.Invariants;

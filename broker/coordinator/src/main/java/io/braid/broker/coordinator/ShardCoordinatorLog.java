@@ -1,9 +1,9 @@
 package io.braid.broker.coordinator;
 
-import io.braid.broker.shard.AppendTask;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.TopicImage;
 import io.braid.log.config.Durability;

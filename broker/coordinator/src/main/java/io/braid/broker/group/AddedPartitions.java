@@ -3,8 +3,10 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
-import io.braid.image.Placement;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.TopicStarted;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +22,7 @@ import org.apache.kafka.common.Uuid;
  * <p>{@link GroupStarts} decides, unless the group has a {@link TopicStarted}. That record covers partitions without
  * stamps: all at {@code metadata.version} 15, and the older ones of a view. Owned by the core's thread.
  */
-final class AddedPartitions {
+public final class AddedPartitions {
     /** The result of {@link #first} if no partition counts as added. */
     static final int NONE = Integer.MAX_VALUE;
 
@@ -44,7 +46,7 @@ final class AddedPartitions {
      *
      * @param member whether the caller is a member, which may still read a topic that its pattern no longer lists
      */
-    int first(DecisionContext context, String groupId, TopicImage topic, String user, boolean member) {
+    public int first(DecisionContext context, String groupId, TopicImage topic, String user, boolean member) {
         Map<Uuid, Integer> counts = countsOf(groupId);
         Integer known = counts.get(topic.id());
         if (known != null) {
@@ -102,7 +104,7 @@ final class AddedPartitions {
     }
 
     /** Forgets the deleted topics of a group, and those for which it has neither a subscriber nor an offset. */
-    void expire(DecisionContext context, String groupId) {
+    public void expire(DecisionContext context, String groupId) {
         context.state().starts().sweep(context, groupId);
         for (Uuid topicId : List.copyOf(countsOf(groupId).keySet())) {
             if (context.image()
@@ -116,7 +118,7 @@ final class AddedPartitions {
     }
 
     /** Treats no existing partition of a topic as added, because its offsets are being deleted. */
-    void forget(DecisionContext context, String groupId, Uuid topicId) {
+    public void forget(DecisionContext context, String groupId, Uuid topicId) {
         context.image()
                 .topic(topicId)
                 .ifPresent(topic -> context.state().starts().restart(context, groupId, topic));

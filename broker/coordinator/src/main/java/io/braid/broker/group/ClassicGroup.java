@@ -2,6 +2,11 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
+import io.braid.broker.group.page.MemberAssignment;
+import io.braid.broker.group.record.ClassicGroupChanged;
+import io.braid.broker.group.record.ClassicGroupRemoved;
+import io.braid.broker.group.record.ClassicProtocol;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
@@ -121,7 +126,7 @@ public final class ClassicGroup implements Group {
     }
 
     /** Returns the memory that applying the record would add. */
-    long growth(ClassicGroupChanged record) {
+    public long growth(ClassicGroupChanged record) {
         return bytesOf(record) - writtenBytes;
     }
 
@@ -245,7 +250,7 @@ public final class ClassicGroup implements Group {
     }
 
     /** Returns the record for the current generation. */
-    ClassicGroupChanged record(long atMs) {
+    public ClassicGroupChanged record(long atMs) {
         List<ClassicGroupChanged.Member> rows = new ArrayList<>();
         for (ClassicMember m : members.values()) {
             rows.add(new ClassicGroupChanged.Member(
@@ -263,15 +268,15 @@ public final class ClassicGroup implements Group {
 
     // ---- internals for requests and the rebalance
 
-    ClassicRebalance rebalance() {
+    public ClassicRebalance rebalance() {
         return rebalance;
     }
 
-    UnassignedPartitions unassigned() {
+    public UnassignedPartitions unassigned() {
         return unassigned;
     }
 
-    PendingMembers pending() {
+    public PendingMembers pending() {
         return pending;
     }
 
@@ -279,7 +284,7 @@ public final class ClassicGroup implements Group {
         state = now;
     }
 
-    void leader(String memberId) {
+    public void leader(String memberId) {
         leader = memberId;
     }
 
@@ -289,12 +294,12 @@ public final class ClassicGroup implements Group {
         topics = SubscribedTopics.of(this);
     }
 
-    void protocolType(String type) {
+    public void protocolType(String type) {
         protocolType = type;
     }
 
     /** Adds or replaces a member. */
-    void put(ClassicMember member) {
+    public void put(ClassicMember member) {
         ClassicMember previous = members.put(member.memberId(), member);
         memberBytes += member.bytes() - (previous == null ? 0 : previous.bytes());
         if (member.isStatic()) {
@@ -303,7 +308,7 @@ public final class ClassicGroup implements Group {
     }
 
     /** Applies {@code change} to a member's client or protocols, and updates the group's heap estimate. */
-    void change(ClassicMember member, Consumer<ClassicMember> change) {
+    public void change(ClassicMember member, Consumer<ClassicMember> change) {
         memberBytes -= member.bytes();
         change.accept(member);
         memberBytes += member.bytes();
@@ -323,7 +328,7 @@ public final class ClassicGroup implements Group {
     }
 
     /** Replaces a member. The new member inherits leadership. */
-    void replace(ClassicMember before, ClassicMember now) {
+    public void replace(ClassicMember before, ClassicMember now) {
         boolean leads = leader.equals(before.memberId());
         removeMember(before);
         put(now);
@@ -333,17 +338,17 @@ public final class ClassicGroup implements Group {
     }
 
     /** Restarts the member's session timeout. */
-    void renewSession(ClassicMember member, long nowMs) {
+    public void renewSession(ClassicMember member, long nowMs) {
         renewSession(member, nowMs, member.sessionTimeoutMs());
     }
 
-    void renewSession(ClassicMember member, long nowMs, int timeoutMs) {
+    public void renewSession(ClassicMember member, long nowMs, int timeoutMs) {
         member.renewSession(nowMs, timeoutMs);
         nextSessionCheckMs = Math.min(nextSessionCheckMs, member.sessionEndMs());
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */
-    Errors checkMember(String memberId, String instanceId) {
+    public Errors checkMember(String memberId, String instanceId) {
         if (instanceId != null && !instanceId.isEmpty()) {
             String present = memberIdByInstance.get(instanceId);
             if (present == null) {
@@ -355,13 +360,13 @@ public final class ClassicGroup implements Group {
     }
 
     /** Like {@link #checkMember}, for a request that must also name the current generation. */
-    Errors checkGeneration(String memberId, String instanceId, int generationId) {
+    public Errors checkGeneration(String memberId, String instanceId, int generationId) {
         Errors error = checkMember(memberId, instanceId);
         return error == Errors.NONE && generationId != generation ? Errors.ILLEGAL_GENERATION : error;
     }
 
     /** Discards the group if it is empty, has no pending members, and was never written to the log. */
-    void discardIfUnused(DecisionContext context) {
+    public void discardIfUnused(DecisionContext context) {
         if (written == null && isEmpty() && pending.isEmpty()) {
             context.state().discard(this);
         }

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.record.ClassicProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 /** A member of a classic group. Owned by its group. */
 public final class ClassicMember {
 
-    static final byte[] EMPTY_BYTES = {};
+    public static final byte[] EMPTY_BYTES = {};
 
     private static final int MEMBER_BYTES = 300;
     private static final int PROTOCOL_BYTES = 48;
@@ -34,7 +35,7 @@ public final class ClassicMember {
     private Reply<JoinGroupResponseData> joining;
     private Reply<SyncGroupResponseData> syncing;
 
-    ClassicMember(String memberId, String instanceId) {
+    public ClassicMember(String memberId, String instanceId) {
         this.memberId = Objects.requireNonNull(memberId);
         this.instanceId = Objects.requireNonNull(instanceId);
     }
@@ -84,7 +85,7 @@ public final class ClassicMember {
     }
 
     /** Stores the settings with which the member has joined. */
-    void update(String id, String host, int rebalanceMs, int sessionMs, List<ClassicProtocol> supported) {
+    public void update(String id, String host, int rebalanceMs, int sessionMs, List<ClassicProtocol> supported) {
         clientId = id;
         clientHost = host;
         rebalanceTimeoutMs = rebalanceMs;
@@ -92,7 +93,7 @@ public final class ClassicMember {
         protocols = List.copyOf(supported);
     }
 
-    void assignment(byte[] given) {
+    public void assignment(byte[] given) {
         assignment = given;
     }
 
@@ -105,11 +106,11 @@ public final class ClassicMember {
     }
 
     /** Returns the member's estimated heap usage. Its assignment is counted with the group's record instead. */
-    long bytes() {
+    public long bytes() {
         return bytesOf(memberId, instanceId, clientId, clientHost, protocols);
     }
 
-    static long bytesOf(
+    public static long bytesOf(
             String memberId, String instanceId, String clientId, String clientHost, List<ClassicProtocol> protocols) {
         long topicBytes = 0;
         for (ClassicProtocol protocol : protocols) {
@@ -143,7 +144,7 @@ public final class ClassicMember {
     }
 
     /** Sets whether the member has joined but not yet been in a generation. Such a member can expire while it waits. */
-    void isNew(boolean is) {
+    public void isNew(boolean is) {
         isNew = is;
     }
 
@@ -152,30 +153,30 @@ public final class ClassicMember {
         return !isNew && (isJoining() || isSyncing()) ? Group.NEVER : sessionEndMs;
     }
 
-    boolean isJoining() {
+    public boolean isJoining() {
         return joining != null;
     }
 
-    boolean isSyncing() {
+    public boolean isSyncing() {
         return syncing != null;
     }
 
-    void joining(Reply<JoinGroupResponseData> reply) {
+    public void joining(Reply<JoinGroupResponseData> reply) {
         joining = reply;
     }
 
-    void syncing(Reply<SyncGroupResponseData> reply) {
+    public void syncing(Reply<SyncGroupResponseData> reply) {
         syncing = reply;
     }
 
     /** Returns and clears the pending JoinGroup reply, or returns null if there is none. */
-    Reply<JoinGroupResponseData> takeJoining() {
+    public Reply<JoinGroupResponseData> takeJoining() {
         Reply<JoinGroupResponseData> taken = joining;
         joining = null;
         return taken;
     }
 
-    Reply<SyncGroupResponseData> takeSyncing() {
+    public Reply<SyncGroupResponseData> takeSyncing() {
         Reply<SyncGroupResponseData> taken = syncing;
         syncing = null;
         return taken;

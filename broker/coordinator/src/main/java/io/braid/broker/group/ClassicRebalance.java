@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.ClassicProtocol;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>The first rebalance of an empty group waits {@code group.initial.rebalance.delay.ms} for more members. The delay
  * repeats as long as members keep arriving, up to the rebalance timeout. Owned by the group.
  */
-final class ClassicRebalance {
+public final class ClassicRebalance {
     private final ClassicGroup group;
     private final int initialDelayMs;
 
@@ -41,7 +42,7 @@ final class ClassicRebalance {
     }
 
     /** Starts a rebalance unless one is already being prepared, and completes it if all members have joined. */
-    void prepare(DecisionContext context) {
+    public void prepare(DecisionContext context) {
         if (group.state() == ClassicState.PREPARING) {
             completeIfAllJoined(context);
             return;
@@ -68,11 +69,11 @@ final class ClassicRebalance {
         }
     }
 
-    void onAdded() {
+    public void onAdded() {
         newMemberAdded |= initial && group.state() == ClassicState.PREPARING;
     }
 
-    void completeIfAllJoined(DecisionContext context) {
+    public void completeIfAllJoined(DecisionContext context) {
         if (group.state() == ClassicState.PREPARING
                 && !initial
                 && group.pending().isEmpty()
@@ -155,7 +156,7 @@ final class ClassicRebalance {
      * Selects the protocol by vote: each member votes for its first protocol that all members support. Ties go to the
      * first member's preference. {@link SingleMemberProtocol} describes an exception.
      */
-    String selectProtocol(ClusterImage image) {
+    public String selectProtocol(ClusterImage image) {
         Map<String, Integer> votes = new LinkedHashMap<>();
         for (ClassicMember member : group.members()) {
             for (ClassicProtocol protocol : member.protocols()) {
@@ -180,7 +181,7 @@ final class ClassicRebalance {
     }
 
     /** Builds a member's JoinGroup response for the current generation. Only the leader receives the member list. */
-    JoinGroupResponseData joinResponse(ClassicMember member) {
+    public JoinGroupResponseData joinResponse(ClassicMember member) {
         boolean leads = group.leader().equals(member.memberId());
         return new JoinGroupResponseData()
                 .setMembers(leads ? responseMembers() : List.of())
@@ -203,7 +204,7 @@ final class ClassicRebalance {
     }
 
     /** Records that the member no longer needs to sync. */
-    void onSynced(ClassicMember member) {
+    public void onSynced(ClassicMember member) {
         notSynced.remove(member.memberId());
         if (notSynced.isEmpty()) {
             syncEndMs = Group.NEVER;
@@ -223,7 +224,7 @@ final class ClassicRebalance {
     }
 
     /** Removes a member and starts a rebalance. */
-    void remove(DecisionContext context, ClassicMember member) {
+    public void remove(DecisionContext context, ClassicMember member) {
         failWaiting(context, member, Errors.UNKNOWN_MEMBER_ID);
         group.removeMember(member);
         onSynced(member);
@@ -231,14 +232,14 @@ final class ClassicRebalance {
     }
 
     /** Transfers a pending sync from a fenced static member to its replacement (KIP-345). */
-    void replaced(ClassicMember before, ClassicMember after) {
+    public void replaced(ClassicMember before, ClassicMember after) {
         if (notSynced.remove(before.memberId())) {
             notSynced.add(after.memberId());
         }
     }
 
     /** Fails the member's pending JoinGroup or SyncGroup request, if any. */
-    void failWaiting(DecisionContext context, ClassicMember member, Errors error) {
+    public void failWaiting(DecisionContext context, ClassicMember member, Errors error) {
         if (member.isJoining()) {
             context.respond(member.takeJoining(), ClassicResponses.joinFailed(member.memberId(), error));
         }

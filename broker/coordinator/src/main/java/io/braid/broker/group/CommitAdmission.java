@@ -2,16 +2,17 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.group.store.OffsetChanges;
 import io.braid.image.TopicImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides, offset by offset, whether the coordinator has memory and disk space for an offset commit. Used for one request. */
-final class CommitAdmission {
+public final class CommitAdmission {
     /** A request may write this many bytes even while the queue of uncommitted records is full. */
     private static final int SMALL_REQUEST_BYTES = 64 << 10;
 
     /** The approximate size of an offset's record, excluding its names and metadata. */
-    static final int RECORD_BYTES = 64;
+    public static final int RECORD_BYTES = 64;
 
     private final GroupState state;
     private final long nowMs;
@@ -27,7 +28,7 @@ final class CommitAdmission {
     private long recordBytes;
     private long repeatedNameBytes;
 
-    CommitAdmission(DecisionContext context, String groupId, String user) {
+    public CommitAdmission(DecisionContext context, String groupId, String user) {
         this.state = context.state();
         this.nowMs = context.nowMs();
         this.groupId = groupId;
@@ -38,13 +39,13 @@ final class CommitAdmission {
     }
 
     /** Checks an offset outside a transaction; the metadata may be null. */
-    Errors check(TopicImage topic, int partition, String metadata) {
+    public Errors check(TopicImage topic, int partition, String metadata) {
         GroupOffsets offsets = state.offsets(groupId);
         return check(topic, partition, metadata, GroupOffsets.growth(offsets, groupId, topic, partition, metadata));
     }
 
     /** Checks an offset that the given producer commits in a transaction. */
-    Errors checkPending(long producerId, TopicImage topic, int partition, String metadata) {
+    public Errors checkPending(long producerId, TopicImage topic, int partition, String metadata) {
         return check(
                 topic, partition, metadata, state.pending().growth(groupId, producerId, topic, partition, metadata));
     }

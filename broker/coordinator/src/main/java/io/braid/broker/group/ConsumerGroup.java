@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.ConsumerGroupRecord;
 import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;

@@ -5,6 +5,9 @@ import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.DecisionBuilder;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.record.OffsetRemoved;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.image.ClusterImage;
 import java.util.Optional;
@@ -34,7 +37,7 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
     private final Consumer<OffsetCommitted> commits;
     private int rebalances;
 
-    DecisionContext(
+    public DecisionContext(
             GroupState state,
             ClusterImage image,
             long nowMs,
@@ -62,7 +65,7 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
         return state.pending().has(groupId);
     }
 
-    GroupState state() {
+    public GroupState state() {
         return state;
     }
 
@@ -98,11 +101,11 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
     }
 
     /** Returns whether the producer's transaction with this stamp ended recently. */
-    boolean hasEnded(long producerId, long stamp) {
+    public boolean hasEnded(long producerId, long stamp) {
         return ended.has(producerId, stamp);
     }
 
-    void onTransactionEnded(TransactionEnd end) {
+    public void onTransactionEnded(TransactionEnd end) {
         ended.add(end.producerId(), end.stamp(), nowMs());
     }
 
@@ -112,13 +115,13 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
     }
 
     /** Like {@link #write(GroupRecord)}, with the id of the member that commits the record's offset, or "". */
-    void write(GroupRecord record, String memberId) {
+    public void write(GroupRecord record, String memberId) {
         append(record);
         state.apply(record, memberId);
     }
 
     /** Queues a record for the log without applying it, because the state already contains it. */
-    void rewrite(GroupRecord record) {
+    public void rewrite(GroupRecord record) {
         append(record);
     }
 
@@ -133,7 +136,7 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
      *
      * @param memberId the committing member, or ""
      */
-    void commitOffset(String memberId, OffsetCommitted record) {
+    public void commitOffset(String memberId, OffsetCommitted record) {
         GroupOffsets offsets = state.offsets(record.groupId());
         if (offsets != null && !offsets.has(record.topic(), record.topicId())) {
             removeHeapOffsets(record.groupId(), record.topic());
@@ -143,14 +146,14 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
     }
 
     /** Deletes a group's committed offsets for a topic, unless they are in the store. */
-    void removeHeapOffsets(String groupId, String topic) {
+    public void removeHeapOffsets(String groupId, String topic) {
         state.offsets(groupId)
                 .forEachOnHeap(
                         topic, (name, id, partition, offset) -> write(new OffsetRemoved(groupId, name, id, partition)));
     }
 
     /** Like {@link #respond}, for a response that {@code reads} fills in, possibly on another thread. */
-    <R> void respondAfter(OffsetReads reads, Reply<R> to, R response) {
+    public <R> void respondAfter(OffsetReads reads, Reply<R> to, R response) {
         if (reads.isComplete()) {
             respond(to, response);
             return;
@@ -168,7 +171,7 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
         rebalances++;
     }
 
-    int rebalances() {
+    public int rebalances() {
         return rebalances;
     }
 }

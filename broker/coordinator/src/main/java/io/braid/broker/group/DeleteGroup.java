@@ -6,8 +6,8 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** Processes DeleteGroups for one group: deletes the group and its offsets if it has no members. */
-final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
-    DeleteGroup(String groupId, Reply<DeletableGroupResult> reply) {
+public final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
+    public DeleteGroup(String groupId, Reply<DeletableGroupResult> reply) {
         super(groupId, groupId, reply);
     }
 

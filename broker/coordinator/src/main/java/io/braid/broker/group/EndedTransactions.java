@@ -7,12 +7,12 @@ import java.util.Map;
  * Remembers recently ended transactions, so that an offset commit that was in flight at the time does not stay pending
  * forever. Owned by the core's thread.
  */
-final class EndedTransactions {
+public final class EndedTransactions {
     /**
      * An offset commit is rejected if it is processed more than this long after its partition was added to the
      * transaction. Ended transactions are remembered for longer.
      */
-    static final long JOIN_VALID_MS = 10_000;
+    public static final long JOIN_VALID_MS = 10_000;
 
     private static final long RETENTION_MS = 3 * JOIN_VALID_MS;
 

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.RangeSet;
@@ -25,11 +26,11 @@ import org.apache.kafka.common.protocol.Errors;
  * A request for stable offsets gets a retriable error while an open transaction may
  * change the offset (KIP-447).
  */
-final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchResponseGroup> {
+public final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchResponseGroup> {
     private static final int TOPIC_IDS_VERSION = 10;
 
     /** The error for a response that needs more heap than the entire coordinator budget. */
-    static final Errors TOO_LARGE = Errors.POLICY_VIOLATION;
+    public static final Errors TOO_LARGE = Errors.POLICY_VIOLATION;
 
     /** The estimated heap usage of one partition of a response. */
     static final int PARTITION_BYTES = 72;
@@ -44,7 +45,7 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
      * @param mayDescribe tests whether the caller may describe a topic
      * @param stable whether to reject offsets that an open transaction may change
      */
-    FetchOffsets(
+    public FetchOffsets(
             OffsetFetchRequestGroup request,
             RequestInfo from,
             Predicate<String> mayDescribe,

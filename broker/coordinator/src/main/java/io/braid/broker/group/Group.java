@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.page.MemberAssignment;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.List;

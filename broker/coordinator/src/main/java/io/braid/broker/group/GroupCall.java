@@ -11,19 +11,19 @@ import java.util.function.Function;
  * @param <Q> the request type
  * @param <R> the response type
  */
-abstract class GroupCall<Q, R> implements GroupRequest, ReplyingRequest<R> {
+public abstract class GroupCall<Q, R> implements GroupRequest, ReplyingRequest<R> {
     private final String groupId;
     private final Q request;
     private final Reply<R> reply;
 
-    GroupCall(String groupId, Q request, Reply<R> reply) {
+    public GroupCall(String groupId, Q request, Reply<R> reply) {
         this.groupId = Objects.requireNonNull(groupId);
         this.request = Objects.requireNonNull(request);
         this.reply = Objects.requireNonNull(reply);
     }
 
     /** Creates a request whose response is the result of one decision. */
-    static <R> GroupRequest of(String groupId, Function<DecisionContext, R> decision, Reply<R> reply) {
+    public static <R> GroupRequest of(String groupId, Function<DecisionContext, R> decision, Reply<R> reply) {
         return new GroupCall<>(groupId, decision, reply) {
             @Override
             public void decide(DecisionContext context) {
@@ -37,7 +37,7 @@ abstract class GroupCall<Q, R> implements GroupRequest, ReplyingRequest<R> {
         return groupId;
     }
 
-    final Q request() {
+    public final Q request() {
         return request;
     }
 

@@ -21,7 +21,7 @@ public record GroupConfig(
         int maxOffsetMetadataLength) {
 
     /** Returns whether an offset's metadata, which may be null, exceeds the limit. */
-    boolean isMetadataTooLarge(String metadata) {
+    public boolean isMetadataTooLarge(String metadata) {
         return metadata != null && metadata.length() > maxOffsetMetadataLength;
     }
 }

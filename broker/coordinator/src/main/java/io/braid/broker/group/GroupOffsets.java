@@ -1,6 +1,7 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.image.TopicImage;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.Uuid;
  * in both, so the index accepts no new name while the overflow exists. Methods that list or count topics omit the
  * overflow. Owned by the core's thread.
  */
-final class GroupOffsets {
+public final class GroupOffsets {
     // Estimated heap bytes of: this object with its map entries in GroupState, a topic, a topic's map, and an offset.
     private static final int GROUP_BYTES = 400;
     private static final int TOPIC_BYTES = 56;
@@ -46,7 +47,7 @@ final class GroupOffsets {
     }
 
     @FunctionalInterface
-    interface Visitor {
+    public interface Visitor {
         void visit(String topic, Uuid topicId, int partition, CommittedOffset offset);
     }
 
@@ -59,7 +60,7 @@ final class GroupOffsets {
     }
 
     /** Returns the offsets of the topics that are not indexed, or null. */
-    OverflowOffsets overflow() {
+    public OverflowOffsets overflow() {
         return overflow;
     }
 
@@ -76,7 +77,7 @@ final class GroupOffsets {
     }
 
     /** Returns whether the index has room for more topics. */
-    boolean canIndex(long topics) {
+    public boolean canIndex(long topics) {
         return store == null
                 || byTopic.size() + topics <= store.storage().limits().heapTopics();
     }
@@ -87,11 +88,11 @@ final class GroupOffsets {
     }
 
     /** Returns whether there may be offsets for this topic id, as opposed to an earlier topic with the same name. */
-    boolean has(String topic, Uuid topicId) {
+    public boolean has(String topic, Uuid topicId) {
         return of(topic, topicId) != null;
     }
 
-    boolean has(String topic, Uuid topicId, int partition) {
+    public boolean has(String topic, Uuid topicId, int partition) {
         TopicOffsets topicOffsets = of(topic, topicId);
         return topicOffsets != null && topicOffsets.has(partition);
     }
@@ -104,18 +105,18 @@ final class GroupOffsets {
     }
 
     /** Like {@link #of(String, Uuid)}, but ignores the overflow. */
-    IndexedOffsets indexed(String topic, Uuid topicId) {
+    public IndexedOffsets indexed(String topic, Uuid topicId) {
         IndexedOffsets topicOffsets = byTopic.get(topic);
         return topicOffsets != null && topicOffsets.isOf(topicId) ? topicOffsets : null;
     }
 
     /** Returns the offsets of any topic with this name, or null. */
-    IndexedOffsets of(String topic) {
+    public IndexedOffsets of(String topic) {
         return byTopic.get(topic);
     }
 
     /** Returns the topics whose offsets are in the store. The set is not a copy. */
-    Set<StoredOffsets> stored() {
+    public Set<StoredOffsets> stored() {
         return stored;
     }
 
@@ -283,22 +284,22 @@ final class GroupOffsets {
         return container + OFFSET_BYTES + Footprint.ofRepeatedNames(groupId.length() + topic.length());
     }
 
-    int topicCount() {
+    public int topicCount() {
         return byTopic.size();
     }
 
     /** Returns the names of the topics with offsets, in ascending order. */
-    List<String> topics() {
+    public List<String> topics() {
         return List.copyOf(byTopic.keySet());
     }
 
     /** Returns the topic names from {@code name} on. The set is not a copy and is valid until the next change. */
-    Set<String> topicsFrom(String name) {
+    public Set<String> topicsFrom(String name) {
         return byTopic.tailMap(name, true).keySet();
     }
 
     /** Visits the topics that are not in the store, and the partitions of each, in ascending order. */
-    void forEachOnHeap(Visitor visitor) {
+    public void forEachOnHeap(Visitor visitor) {
         for (String topic : List.copyOf(byTopic.keySet())) {
             forEachOnHeap(topic, visitor);
         }
@@ -315,7 +316,7 @@ final class GroupOffsets {
     }
 
     /** Returns the number of offsets, or an upper bound if there is an overflow. */
-    long size() {
+    public long size() {
         return size + (overflow == null ? 0 : overflow.size());
     }
 }

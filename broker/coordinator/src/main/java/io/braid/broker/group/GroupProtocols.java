@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.RecordType;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.UnknownFormatException;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.GroupStarted;
 import io.braid.broker.pattern.ScanPattern;
 import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
  * and for each subscribed name that still depends on it. If the pins do not fit in memory, the start stays, so no limit
  * makes a group skip records. Owned by the core's thread.
  */
-final class GroupStarts {
+public final class GroupStarts {
     /** Three times the default interval at which Kafka's clients refresh their metadata. */
     static final long DISCOVERY_MS = 15 * 60_000;
 
@@ -62,20 +64,20 @@ final class GroupStarts {
         this.memory = memory;
     }
 
-    boolean has(String groupId) {
+    public boolean has(String groupId) {
         Starts starts = groups.get(groupId);
         return starts != null && starts.byScope.containsKey(ALL);
     }
 
     /** Starts a group with its first member. The admission of the group covers this one record. */
-    void onRequest(DecisionContext context, Group group) {
+    public void onRequest(DecisionContext context, Group group) {
         if (!group.isEmpty() && commitsOffsets(group)) {
             start(context, group.groupId(), false);
         }
     }
 
     /** Starts a group now, unless it has a start. */
-    void start(DecisionContext context, String groupId, boolean copied) {
+    public void start(DecisionContext context, String groupId, boolean copied) {
         if (!has(groupId)) {
             context.write(new GroupStarted(groupId, ALL, context.image().version(), copied));
         }

@@ -5,6 +5,17 @@ import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.group.record.ClassicGroupChanged;
+import io.braid.broker.group.record.ClassicGroupRemoved;
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.GroupStarted;
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.record.OffsetPending;
+import io.braid.broker.group.record.OffsetRemoved;
+import io.braid.broker.group.record.OffsetSettled;
+import io.braid.broker.group.record.TopicStarted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,7 +69,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
 
     private long offsetCount;
 
-    GroupState(GroupProtocols protocols, GroupConfig config, MemoryAccount memory, OffsetStore store) {
+    public GroupState(GroupProtocols protocols, GroupConfig config, MemoryAccount memory, OffsetStore store) {
         this.memory = memory;
         this.store = store;
         this.pending = new PendingOffsets(memory);
@@ -70,7 +81,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Applies a record, either newly written or replayed. */
-    void apply(GroupRecord record) {
+    public void apply(GroupRecord record) {
         apply(record, "");
     }
 
@@ -127,12 +138,12 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
                 && before.metadata().equals(commit.offset().metadata());
     }
 
-    ChangeJournal<Change> journal() {
+    public ChangeJournal<Change> journal() {
         return journal;
     }
 
     /** Applies a record from a checkpoint. Its offsets were indexed, and remain so even if they exceed the limit. */
-    void restore(GroupRecord record) {
+    public void restore(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
             changeOffsets(
                     committed.groupId(),
@@ -144,7 +155,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Adds stored offsets from a checkpoint. */
-    void restore(OffsetCheckpoint.Topic topic) {
+    public void restore(OffsetCheckpoint.Topic topic) {
         StoredOffsets restored = new StoredOffsets(topic.groupId(), topic.name(), topic.topicId(), store);
         topic.pages().forEach(restored::restore);
         changeOffsets(topic.groupId(), entry -> entry.add(restored));
@@ -152,14 +163,14 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Adds an overflow from a checkpoint, after the group's other offsets. */
-    void restore(OffsetCheckpoint.Overflow saved) {
+    public void restore(OffsetCheckpoint.Overflow saved) {
         OverflowOffsets overflow = store.addOverflow(saved.groupId(), saved.id(), saved.size());
         overflow.setBounds(saved.bounds());
         changeOffsets(saved.groupId(), entry -> entry.startOverflow(overflow));
     }
 
     /** Discards an overflow, and moves all its remaining offsets to the group's index. No offset changes. */
-    void endOverflow(OverflowOffsets overflow, List<OffsetCommitted> remaining) {
+    public void endOverflow(OverflowOffsets overflow, List<OffsetCommitted> remaining) {
         changeOffsets(overflow.groupId(), entry -> {
             remaining.forEach(moved -> overflow.remove(moved.topic(), moved.partition()));
             entry.endOverflow();
@@ -180,45 +191,45 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Returns the scans that append overflows to the log again, for a snapshot. */
-    OverflowScans overflowCopies() {
+    public OverflowScans overflowCopies() {
         return overflowCopies;
     }
 
-    /** Returns the scans in which {@link OffsetExpiry} removes obsolete offsets from overflows. */
-    OverflowScans sweeps() {
+    /** Returns the scans in which {@code OffsetExpiry} removes obsolete offsets from overflows. */
+    public OverflowScans sweeps() {
         return sweeps;
     }
 
-    MemoryAccount memory() {
+    public MemoryAccount memory() {
         return memory;
     }
 
-    OffsetStore store() {
+    public OffsetStore store() {
         return store;
     }
 
-    ResumePoints resumePoints() {
+    public ResumePoints resumePoints() {
         return resumePoints;
     }
 
-    GroupStarts starts() {
+    public GroupStarts starts() {
         return starts;
     }
 
-    AddedPartitions addedPartitions() {
+    public AddedPartitions addedPartitions() {
         return addedPartitions;
     }
 
-    OffsetRemovals removals() {
+    public OffsetRemovals removals() {
         return removals;
     }
 
-    PageScans copies() {
+    public PageScans copies() {
         return copies;
     }
 
     /** Notes that a group may have changed its size, with or without a record. */
-    void onChanged(String groupId) {
+    public void onChanged(String groupId) {
         if (!groupId.equals(changed.peekLast())) {
             changed.add(groupId);
         }
@@ -230,7 +241,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
      *
      * @param removed receives the ids of groups that no longer exist
      */
-    void updateAccount(Consumer<String> removed) {
+    public void updateAccount(Consumer<String> removed) {
         for (String groupId = changed.poll(); groupId != null; groupId = changed.poll()) {
             Group group = groups.get(groupId);
             long before = groupBytes.getOrDefault(groupId, 0L);
@@ -247,16 +258,16 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         }
     }
 
-    Optional<Group> group(String groupId) {
+    public Optional<Group> group(String groupId) {
         return Optional.ofNullable(groups.get(groupId));
     }
 
-    Collection<Group> groups() {
+    public Collection<Group> groups() {
         return Collections.unmodifiableCollection(groups.values());
     }
 
     /** Returns the ids of all groups, including those with only offsets, in ascending order. */
-    SortedSet<String> groupIds() {
+    public SortedSet<String> groupIds() {
         SortedSet<String> ids = new TreeSet<>(groups.keySet());
         ids.addAll(offsets.keySet());
         return ids;
@@ -268,7 +279,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
      * @param prefix the required prefix
      * @param after the exclusive lower bound
      */
-    List<String> groupIds(String prefix, String after, int max) {
+    public List<String> groupIds(String prefix, String after, int max) {
         boolean inside = after.compareTo(prefix) >= 0;
         String from = inside ? after : prefix;
         Iterator<String> ofGroups = groups.tailMap(from, !inside).keySet().iterator();
@@ -294,23 +305,23 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Returns the committed offsets of a group, or null if it has none. */
-    GroupOffsets offsets(String groupId) {
+    public GroupOffsets offsets(String groupId) {
         return offsets.get(groupId);
     }
 
     /** Returns a group's committed offsets for a topic, or null if it has none. */
-    TopicOffsets offsets(String groupId, String topic, Uuid topicId) {
+    public TopicOffsets offsets(String groupId, String topic, Uuid topicId) {
         GroupOffsets ofGroup = offsets.get(groupId);
         return ofGroup == null ? null : ofGroup.of(topic, topicId);
     }
 
     /** Returns the offsets committed in open transactions. */
-    PendingOffsets pending() {
+    public PendingOffsets pending() {
         return pending;
     }
 
     /** Returns the offsets by group id, as a shallow copy. */
-    Map<String, GroupOffsets> offsetsByGroup() {
+    public Map<String, GroupOffsets> offsetsByGroup() {
         return new LinkedHashMap<>(offsets);
     }
 
@@ -366,7 +377,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Returns the classic group with the given id, creating it in memory only if it does not exist. */
-    ClassicGroup classicFor(String groupId) {
+    public ClassicGroup classicFor(String groupId) {
         if (groups.get(groupId) instanceof ClassicGroup known) {
             return known;
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -23,7 +24,7 @@ final class HeapOffsets extends IndexedOffsets {
     }
 
     @Override
-    boolean has(int partition) {
+    public boolean has(int partition) {
         return get(partition) != null;
     }
 
@@ -82,7 +83,7 @@ final class HeapOffsets extends IndexedOffsets {
     }
 
     @Override
-    RangeSet occupied(RangeSet among) {
+    public RangeSet occupied(RangeSet among) {
         return RangeSet.of(Arrays.stream(partitions()).filter(among::contains));
     }
 }

@@ -3,7 +3,7 @@ package io.braid.broker.group;
 import org.apache.kafka.common.Uuid;
 
 /** A group's offsets for a topic whose partitions with an offset are known on the heap. Owned by the core's thread. */
-abstract sealed class IndexedOffsets extends TopicOffsets permits HeapOffsets, StoredOffsets {
+public abstract sealed class IndexedOffsets extends TopicOffsets permits HeapOffsets, StoredOffsets {
     IndexedOffsets(Uuid topicId) {
         super(topicId);
     }

@@ -1,12 +1,13 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
 /** Bounds on the values of some offsets on disk, which make most reads unnecessary. Owned by the core's thread. */
-sealed class OffsetBounds permits OffsetPage, OverflowOffsets {
+public sealed class OffsetBounds permits OffsetPage, OverflowOffsets {
     /** The value of a lower bound that covers no offset. */
-    static final long NO_BOUND = Long.MAX_VALUE;
+    public static final long NO_BOUND = Long.MAX_VALUE;
 
     private long minCommitMs = NO_BOUND;
     private long minExpireMs = NO_BOUND;
@@ -37,7 +38,7 @@ sealed class OffsetBounds permits OffsetPage, OverflowOffsets {
     }
 
     /** Widens the bounds to cover an offset. */
-    void cover(CommittedOffset offset) {
+    public void cover(CommittedOffset offset) {
         if (!offset.hasExpiryTime()) {
             minCommitMs = Math.min(minCommitMs, offset.commitMs());
         } else {
@@ -48,23 +49,23 @@ sealed class OffsetBounds permits OffsetPage, OverflowOffsets {
     }
 
     /** Resets the lower bounds. The caller must then {@link #cover} every offset. */
-    void resetLowerBounds() {
+    public void resetLowerBounds() {
         minCommitMs = NO_BOUND;
         minExpireMs = NO_BOUND;
     }
 
     /** Returns a lower bound on the commit times of the offsets without an explicit expiry time. */
-    long minCommitMs() {
+    public long minCommitMs() {
         return minCommitMs;
     }
 
     /** Returns a lower bound on the explicit expiry times. */
-    long minExpireMs() {
+    public long minExpireMs() {
         return minExpireMs;
     }
 
     /** Returns an upper bound on the commit times. */
-    long maxCommitMs() {
+    public long maxCommitMs() {
         return maxCommitMs;
     }
 

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.LogPosition;
 import io.braid.broker.coordinator.RecordLayout;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -43,7 +44,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param runs the runs with the values of the stored offsets, newest first
  */
-record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<Overflow> overflows) {
+public record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<Overflow> overflows) {
     private static final byte VERSION = 1;
 
     /** Used only if there are overflows, so that older releases can read all other checkpoints. */
@@ -55,19 +56,19 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<O
      * @param records rebuild everything except the stored offsets
      * @param removed the number of removed offsets whose values may still be in the runs
      */
-    record Heap(List<GroupRecord> records, List<Topic> topics, long nextPageId, long removed) {}
+    public record Heap(List<GroupRecord> records, List<Topic> topics, long nextPageId, long removed) {}
 
     /** The stored offsets of one group and topic. */
-    record Topic(String groupId, String name, Uuid topicId, List<OffsetPage> pages) {}
+    public record Topic(String groupId, String name, Uuid topicId, List<OffsetPage> pages) {}
 
     /** The summary of a group's {@link OverflowOffsets}. */
-    record Overflow(String groupId, long id, long size, OffsetBounds bounds) {
-        Overflow grownBy(Map<Long, Long> growth) {
+    public record Overflow(String groupId, long id, long size, OffsetBounds bounds) {
+        public Overflow grownBy(Map<Long, Long> growth) {
             return new Overflow(groupId, id, size + growth.getOrDefault(id, 0L), bounds);
         }
     }
 
-    byte[] encode(RecordLayout<GroupRecord> layout) {
+    public byte[] encode(RecordLayout<GroupRecord> layout) {
         ByteWriter out = new ByteWriter(1024);
         out.writeByte(overflows.isEmpty() ? VERSION : OVERFLOW_VERSION);
         out.writeSigned(position.baseOffset());
@@ -103,7 +104,7 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<O
     }
 
     /** @throws MalformedException if the bytes are not a checkpoint of this version */
-    static OffsetCheckpoint decode(byte[] bytes, RecordLayout<GroupRecord> layout) {
+    public static OffsetCheckpoint decode(byte[] bytes, RecordLayout<GroupRecord> layout) {
         byte[] body = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
         if (body.length == 0
                 || ByteBuffer.wrap(bytes).getInt(body.length) != crc(body)

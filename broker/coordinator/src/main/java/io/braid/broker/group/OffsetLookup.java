@@ -1,5 +1,9 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.store.OffsetChanges;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -12,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  * its creation, even one that has been flushed, so a loaded value is never stale. Owned by the core's thread, except
  * while the values are being read.
  */
-final class OffsetLookup {
+public final class OffsetLookup {
     private final OffsetChanges sinceCreation;
     private final OffsetReads reads;
     private final boolean keepsMetadata;
@@ -24,7 +28,7 @@ final class OffsetLookup {
     private record OverflowOffset(OverflowKey key, Uuid topicId) {}
 
     /** @param keepsMetadata false if the caller needs only the times, which bounds the memory per offset */
-    OffsetLookup(OffsetStore store, boolean keepsMetadata) {
+    public OffsetLookup(OffsetStore store, boolean keepsMetadata) {
         this.sinceCreation = store.unflushed();
         this.reads = new OffsetReads(store);
         this.keepsMetadata = keepsMetadata;
@@ -36,7 +40,7 @@ final class OffsetLookup {
     }
 
     /** Adds a partition's offset to the values to load, if it is stored. The topic may be null. */
-    void request(TopicOffsets topic, int partition) {
+    public void request(TopicOffsets topic, int partition) {
         if (topic instanceof StoredOffsets stored && stored.has(partition)) {
             request(stored.key(partition));
         } else if (topic instanceof OverflowTopic overflow) {
@@ -54,7 +58,7 @@ final class OffsetLookup {
     }
 
     /** Loads the requested values, and then runs {@code step} in this or a later decision. */
-    void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
+    public void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
         reads.load(context, step, onFailure);
     }
 
@@ -65,7 +69,7 @@ final class OffsetLookup {
     }
 
     /** Returns whether the partition's current offset, or its absence, is known without another lookup. */
-    boolean knows(TopicOffsets topic, int partition) {
+    public boolean knows(TopicOffsets topic, int partition) {
         if (topic instanceof OverflowTopic overflow) {
             OverflowKey key = overflow.key(partition);
             return sinceCreation.latest(key) != null
@@ -75,7 +79,7 @@ final class OffsetLookup {
     }
 
     /** Returns the offset of a partition that this lookup {@link #knows}, or null if it has none. */
-    CommittedOffset current(TopicOffsets topic, int partition) {
+    public CommittedOffset current(TopicOffsets topic, int partition) {
         if (topic == null || !topic.has(partition)) {
             return null;
         }

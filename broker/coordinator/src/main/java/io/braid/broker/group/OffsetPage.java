@@ -9,8 +9,8 @@ import java.util.BitSet;
  * bounds on their values. The summary lets commits, deletions and most expiry checks run without reading the values. A
  * <em>slot</em> is a partition's index in its page. Owned by the core's thread.
  */
-final class OffsetPage extends OffsetBounds {
-    static final int SLOTS = 4096;
+public final class OffsetPage extends OffsetBounds {
+    public static final int SLOTS = 4096;
 
     /** The estimated heap usage of a page and its map entries. */
     static final int BYTES = 720;
@@ -25,7 +25,7 @@ final class OffsetPage extends OffsetBounds {
         this.firstPartition = firstPartition;
     }
 
-    OffsetPage copy() {
+    public OffsetPage copy() {
         OffsetPage copy = new OffsetPage(id, firstPartition);
         copy.present.or(present);
         copy.setBounds(this);
@@ -54,7 +54,7 @@ final class OffsetPage extends OffsetBounds {
         return id;
     }
 
-    int partition(int slot) {
+    public int partition(int slot) {
         return firstPartition + slot;
     }
 

@@ -1,7 +1,11 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
-import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.broker.group.page.GroupPartitionsPage.Committed;
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.store.OffsetChanges;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import io.braid.image.TopicImage;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
@@ -24,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Reads offsets as of one decision. A value on the heap is delivered immediately, and a value in a run is delivered
  * later, on another thread and in key order. Owned by the core's thread until {@link #detach}.
  */
-final class OffsetReads {
+public final class OffsetReads {
     /** A read of one or more values, from a key on. */
     private interface Read {
         long key();
@@ -67,7 +71,7 @@ final class OffsetReads {
 
     /** A read whose keys are not known in advance. */
     @FunctionalInterface
-    interface Scan {
+    public interface Scan {
         /** Returns the heap usage of the result. */
         long run(StateReader reader) throws IOException;
     }
@@ -78,7 +82,7 @@ final class OffsetReads {
     // Null if there is none.
     private Scan scan;
 
-    OffsetReads(OffsetStore store) {
+    public OffsetReads(OffsetStore store) {
         this.store = store;
     }
 
@@ -122,7 +126,7 @@ final class OffsetReads {
      *
      * @param offsets null if the group has none for the topic
      */
-    Committed readRange(IndexedOffsets offsets, TopicImage topic, int from, int end) {
+    public Committed readRange(IndexedOffsets offsets, TopicImage topic, int from, int end) {
         if (offsets instanceof StoredOffsets stored && from < end) {
             return readPages(stored.pages(from, end), topic, from, end);
         }
@@ -166,17 +170,17 @@ final class OffsetReads {
     }
 
     /** Returns whether all values have been delivered without a read from disk. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return reads.isEmpty() && overflowReads.isEmpty() && scan == null;
     }
 
     /** Sets a scan to run after all other values have been delivered. */
-    void finishWith(Scan last) {
+    public void finishWith(Scan last) {
         scan = last;
     }
 
     /** Delivers the remaining values, and then runs {@code step} in this or a later decision. */
-    void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
+    public void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
         if (isComplete()) {
             step.accept(context);
             return;
@@ -210,7 +214,7 @@ final class OffsetReads {
     }
 
     /** Like {@link #detach(long)}, for a caller that has limited the number of values. */
-    Runnable detach() {
+    public Runnable detach() {
         BooleanSupplier task = detach(Long.MAX_VALUE);
         return () -> {
             var unused = task.getAsBoolean();

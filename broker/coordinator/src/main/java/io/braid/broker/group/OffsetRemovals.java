@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
  * may not fit in memory. Clients never see a partial result: the offsets of a deleted topic are already invisible, and
  * requests for a group get a retriable error while it is being deleted. Owned by the core's thread.
  */
-final class OffsetRemovals {
+public final class OffsetRemovals {
     private final Map<String, DeleteGroup> groups = new LinkedHashMap<>();
     private final Set<StoredOffsets> topics = new LinkedHashSet<>();
 
@@ -22,20 +22,20 @@ final class OffsetRemovals {
     }
 
     /** Removes the offsets of a deleted topic. */
-    void add(StoredOffsets topic) {
+    public void add(StoredOffsets topic) {
         topics.add(topic);
     }
 
-    boolean isDeleting(String groupId) {
+    public boolean isDeleting(String groupId) {
         return groups.containsKey(groupId);
     }
 
     /** Returns whether {@link #poll} has work. */
-    boolean isDue() {
+    public boolean isDue() {
         return !groups.isEmpty() || !topics.isEmpty();
     }
 
-    void poll(DecisionContext context) {
+    public void poll(DecisionContext context) {
         long room = context.stepBytes();
         for (Iterator<DeleteGroup> requests = groups.values().iterator(); room > 0 && requests.hasNext(); ) {
             DeleteGroup request = requests.next();
@@ -74,7 +74,7 @@ final class OffsetRemovals {
     }
 
     /** Fails the unfinished deletions, because the core is being discarded. */
-    void failWaiting(DecisionContext context, Errors error) {
+    public void failWaiting(DecisionContext context, Errors error) {
         groups.values().forEach(request -> context.fail(request.reply(), error));
         groups.clear();
     }

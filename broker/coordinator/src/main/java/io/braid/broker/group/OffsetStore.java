@@ -2,6 +2,12 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.store.OffsetChanges;
+import io.braid.broker.group.store.OffsetFiles;
+import io.braid.broker.group.store.OffsetStorage;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.StateRuns;
 import io.braid.log.state.StateValue;
@@ -24,7 +30,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * until there are enough of them for a full merge. The same runs hold the {@link OverflowOffsets}, which have tombstones
  * instead of pages. Owned by the core's thread, which never reads or writes a run.
  */
-final class OffsetStore {
+public final class OffsetStore {
     /** The interval at which a store with many changes checks whether the node needs their memory. */
     private static final long POLL_MS = 250;
 
@@ -45,7 +51,7 @@ final class OffsetStore {
 
     /** Encodes a checkpoint, given the runs after its flush and the growth of each overflow in that flush. */
     @FunctionalInterface
-    interface CheckpointEncoder {
+    public interface CheckpointEncoder {
         byte[] encode(List<Long> runs, Map<Long, Long> overflowGrowth);
     }
 
@@ -73,24 +79,24 @@ final class OffsetStore {
     private boolean changedSincePoll;
     private long changedMs;
 
-    OffsetStore(OffsetStorage storage, OffsetFiles files) {
+    public OffsetStore(OffsetStorage storage, OffsetFiles files) {
         this.storage = storage;
         this.files = files;
     }
 
-    OffsetStorage storage() {
+    public OffsetStorage storage() {
         return storage;
     }
 
-    OffsetFiles files() {
+    public OffsetFiles files() {
         return files;
     }
 
-    long offsets() {
+    public long offsets() {
         return offsets + overflowOffsets;
     }
 
-    int pageCount() {
+    public int pageCount() {
         return pages.size();
     }
 
@@ -187,12 +193,12 @@ final class OffsetStore {
         overflowOffsets -= overflow.size();
     }
 
-    boolean contains(OverflowOffsets overflow) {
+    public boolean contains(OverflowOffsets overflow) {
         return overflows.contains(overflow);
     }
 
     /** Returns the overflows of all groups. The set is not a copy. */
-    Set<OverflowOffsets> overflows() {
+    public Set<OverflowOffsets> overflows() {
         return overflows;
     }
 
@@ -220,12 +226,12 @@ final class OffsetStore {
 
     // ---- flushing
 
-    boolean isFlushing() {
+    public boolean isFlushing() {
         return flushing != null;
     }
 
     /** Returns whether commits and replay must wait for the running flush, to keep the node within its budget. */
-    boolean isBehind() {
+    public boolean isBehind() {
         return flushing != null && changes.bytes() > MIN_BEHIND_BYTES && isNodeBehind();
     }
 
@@ -238,12 +244,12 @@ final class OffsetStore {
     }
 
     /** Returns when {@link #poll} must run next, given the time of its last run. */
-    long nextMs(long polledMs) {
+    public long nextMs(long polledMs) {
         return flushing == null && hasManyChanges() ? polledMs + POLL_MS : DeadlineHeap.NEVER;
     }
 
     /** Reports the store's memory to the node's budget, and starts a flush if one is due. */
-    void poll(long nowMs, Consumer<Computation<GroupRequest>> background) {
+    public void poll(long nowMs, Consumer<Computation<GroupRequest>> background) {
         if (account == null) {
             return;
         }
@@ -270,7 +276,7 @@ final class OffsetStore {
     }
 
     /** Sets the current changes aside for a flush. No flush may be running. */
-    void freeze() {
+    public void freeze() {
         flushing = changes;
         changes = changes.freeze();
         overflows.forEach(OverflowOffsets::onFrozen);
@@ -351,30 +357,30 @@ final class OffsetStore {
 
     // ---- checkpoints
 
-    boolean hasCheckpoint() {
+    public boolean hasCheckpoint() {
         return !checkpointRuns.isEmpty();
     }
 
     /** Returns whether the checkpoint keeps runs on disk that a full merge has replaced. */
-    boolean isCheckpointWasteful() {
+    public boolean isCheckpointWasteful() {
         return checkpointWasteful;
     }
 
-    long nextPageId() {
+    public long nextPageId() {
         return nextPageId;
     }
 
-    long removed() {
+    public long removed() {
         return removedSinceMerge;
     }
 
     /** Returns the computation that writes the frozen changes, and then a checkpoint that names the resulting runs. */
-    Computation<GroupRequest> checkpoint(CheckpointEncoder encoder) {
+    public Computation<GroupRequest> checkpoint(CheckpointEncoder encoder) {
         return flush(false, encoder);
     }
 
     /** Adopts the runs and counters of a checkpoint. */
-    void restore(StateRuns opened, long firstUnusedPageId, long removed) {
+    public void restore(StateRuns opened, long firstUnusedPageId, long removed) {
         openAccount();
         runs = opened;
         checkpointRuns = opened.ids();
@@ -384,7 +390,7 @@ final class OffsetStore {
     }
 
     /** Returns the store's memory and disk space to the node. */
-    void close() {
+    public void close() {
         if (account != null) {
             account.close();
             account = null;

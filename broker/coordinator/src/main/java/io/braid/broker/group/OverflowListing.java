@@ -1,6 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.record.OffsetPending;
 import io.braid.image.ClusterImage;
 import io.braid.log.state.StateReader;
 import java.io.IOException;

@@ -1,9 +1,12 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A group's offsets in the topics that exceed {@link OffsetStorage.Limits#heapTopics}. The heap holds nothing per topic,
+ * A group's offsets in the topics that exceed {@code OffsetStorage.Limits.heapTopics}. The heap holds nothing per topic,
  * so only a read from the {@link OffsetStore} shows whether an offset exists. Commits and tombstones read nothing, and
  * each flush counts the offsets that it adds and removes. Owned by the core's thread.
  *
@@ -20,7 +23,7 @@ import org.apache.kafka.common.Uuid;
  *   <li>Pages in name order look up the cluster's topics one by one, or scan the overflow if most lookups miss.
  * </ul>
  */
-final class OverflowOffsets extends OffsetBounds {
+public final class OverflowOffsets extends OffsetBounds {
     /** The estimated heap usage of this object and its map entries. */
     static final int BYTES = 240;
 
@@ -50,7 +53,7 @@ final class OverflowOffsets extends OffsetBounds {
         this.store = store;
     }
 
-    String groupId() {
+    public String groupId() {
         return groupId;
     }
 
@@ -59,7 +62,7 @@ final class OverflowOffsets extends OffsetBounds {
     }
 
     /** Returns an upper bound on the number of offsets, which is exact if all changes have been flushed. */
-    long size() {
+    public long size() {
         return flushed + flushing + changed;
     }
 
@@ -111,7 +114,7 @@ final class OverflowOffsets extends OffsetBounds {
     }
 
     /** Returns the state for a checkpoint. Its size omits the changes that the checkpoint will flush. */
-    OffsetCheckpoint.Overflow capture() {
+    public OffsetCheckpoint.Overflow capture() {
         OffsetBounds bounds = new OffsetBounds();
         bounds.setBounds(this);
         return new OffsetCheckpoint.Overflow(groupId, id, flushed, bounds);
@@ -120,34 +123,34 @@ final class OverflowOffsets extends OffsetBounds {
     // ---- sweeping
 
     /** Counts deleted topics, and returns whether there are enough of them to pay for a sweep. */
-    boolean onTopicsDeleted(int count) {
+    public boolean onTopicsDeleted(int count) {
         deletedTopics += count;
         return deletedTopics * OFFSETS_PER_DELETION >= size();
     }
 
-    boolean mayHaveDeletedTopics() {
+    public boolean mayHaveDeletedTopics() {
         return deletedTopics > 0;
     }
 
     /** Starts a sweep, which must {@link #keep} or remove every offset. */
-    void onSweepStart(long nowMs) {
+    public void onSweepStart(long nowMs) {
         resetLowerBounds();
         deletedTopics = 0;
         occupied = false;
         sweptMs = nowMs;
     }
 
-    void keep(CommittedOffset offset) {
+    public void keep(CommittedOffset offset) {
         cover(offset);
         occupied = true;
     }
 
     /** Returns whether any offset was kept or committed since the last sweep started. */
-    boolean isOccupied() {
+    public boolean isOccupied() {
         return occupied;
     }
 
-    long sweptMs() {
+    public long sweptMs() {
         return sweptMs;
     }
 }

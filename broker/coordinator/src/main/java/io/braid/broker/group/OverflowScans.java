@@ -1,5 +1,9 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.store.OffsetChanges;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
 import io.braid.log.state.StateSource;
@@ -15,18 +19,18 @@ import java.util.TreeMap;
  * Visits the offsets of queued {@link OverflowOffsets} in bounded steps, for a sweep or for a snapshot of the log. Each
  * step reads the runs on another thread, and then adds the changes since. Owned by the core's thread.
  */
-final class OverflowScans {
+public final class OverflowScans {
     /** About 2,500 offsets, so that a step delays the appends of the shard's thread only briefly. */
     private static final int STEP_BYTES = 320 << 10;
 
     /** Receives the current value of each offset that exists when its step runs. */
-    interface Visitor {
+    public interface Visitor {
         /** Visits the offsets of one step, and may remove them. */
         void visit(DecisionContext context, Step step);
     }
 
     /** Consecutive offsets of an overflow, and whether they start and end its scan. */
-    record Step(OverflowOffsets overflow, List<OffsetCommitted> offsets, boolean first, boolean last) {}
+    public record Step(OverflowOffsets overflow, List<OffsetCommitted> offsets, boolean first, boolean last) {}
 
     /** The next key of each unfinished scan. The scans take turns. */
     private final Map<OverflowOffsets, OverflowKey> cursors = new LinkedHashMap<>();
@@ -34,20 +38,20 @@ final class OverflowScans {
     private boolean loading;
 
     /** Queues an overflow, unless it is already queued or being visited. */
-    void add(OverflowOffsets overflow) {
+    public void add(OverflowOffsets overflow) {
         cursors.putIfAbsent(overflow, OverflowKey.before(overflow.id()));
     }
 
-    boolean isFinished() {
+    public boolean isFinished() {
         return cursors.isEmpty();
     }
 
     /** Returns whether {@link #poll} has a step to start. */
-    boolean isDue() {
+    public boolean isDue() {
         return !loading && !cursors.isEmpty();
     }
 
-    void poll(DecisionContext context, Visitor visitor) {
+    public void poll(DecisionContext context, Visitor visitor) {
         if (!isDue() || context.stepBytes() <= 0) {
             return;
         }

@@ -1,10 +1,11 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.store.OverflowKey;
 import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 
 /** A topic in {@link OverflowOffsets}, of which any partition may have an offset. Created for each lookup. */
-final class OverflowTopic extends TopicOffsets {
+public final class OverflowTopic extends TopicOffsets {
     private final OverflowOffsets overflow;
     private final String name;
 
@@ -18,17 +19,17 @@ final class OverflowTopic extends TopicOffsets {
         return overflow.key(name, partition);
     }
 
-    long maxCommitMs() {
+    public long maxCommitMs() {
         return overflow.maxCommitMs();
     }
 
     @Override
-    boolean has(int partition) {
+    public boolean has(int partition) {
         return true;
     }
 
     @Override
-    RangeSet occupied(RangeSet among) {
+    public RangeSet occupied(RangeSet among) {
         return among;
     }
 }

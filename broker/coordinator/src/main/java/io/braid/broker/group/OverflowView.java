@@ -1,5 +1,8 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.store.OverflowKey;
+import io.braid.broker.group.store.OverflowValue;
 import io.braid.image.TopicImage;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
@@ -11,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The {@link OverflowOffsets} of a group as of one decision. Created on the core's thread, then owned by a reader thread. */
-final class OverflowView {
+public final class OverflowView {
     private final String groupId;
     private final long id;
     private final long size;
@@ -31,28 +34,28 @@ final class OverflowView {
         layers.add(new TreeMap<>(layers.remove(layers.size() - 1))); // only the newest layer still changes
     }
 
-    static OverflowView of(OverflowOffsets overflow, OffsetStore store) {
+    public static OverflowView of(OverflowOffsets overflow, OffsetStore store) {
         return new OverflowView(
                 overflow, store, OverflowKey.before(overflow.id()), OverflowKey.before(overflow.id() + 1));
     }
 
     /** Returns a view that can read only one topic. */
-    static OverflowView of(OverflowOffsets overflow, OffsetStore store, String topic) {
+    public static OverflowView of(OverflowOffsets overflow, OffsetStore store, String topic) {
         OverflowKey first = overflow.key(topic, 0);
         return new OverflowView(overflow, store, first, first.withPartition(Integer.MAX_VALUE));
     }
 
-    long size() {
+    public long size() {
         return size;
     }
 
     /** Visits all offsets, including those of deleted topics, until the visitor returns false. A topic's offsets are adjacent. */
-    void forEach(StateReader reader, Predicate<OffsetCommitted> visitor) throws IOException {
+    public void forEach(StateReader reader, Predicate<OffsetCommitted> visitor) throws IOException {
         scan(reader, from, end, visitor);
     }
 
     /** Visits a topic's offsets from partition {@code first} to just below {@code last}, until the visitor returns false. */
-    void forEach(StateReader reader, TopicImage topic, int first, int last, Predicate<OffsetCommitted> visitor)
+    public void forEach(StateReader reader, TopicImage topic, int first, int last, Predicate<OffsetCommitted> visitor)
             throws IOException {
         OverflowKey key = OverflowKey.of(id, topic.name(), first);
         Predicate<OffsetCommitted> ofTopic = offset -> !offset.topicId().equals(topic.id()) || visitor.test(offset);
@@ -64,7 +67,7 @@ final class OverflowView {
         }
     }
 
-    boolean has(StateReader reader, TopicImage topic) throws IOException {
+    public boolean has(StateReader reader, TopicImage topic) throws IOException {
         boolean[] found = {false};
         forEach(reader, topic, 0, topic.partitionCount(), offset -> {
             found[0] = true;

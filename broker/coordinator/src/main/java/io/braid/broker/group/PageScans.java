@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.record.CommittedOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,12 +11,12 @@ import java.util.Set;
  * Visits the stored offsets of queued pages in bounded steps, for expiry or for a snapshot of the log. Each step loads
  * its values on another thread. Owned by the core's thread.
  */
-final class PageScans {
+public final class PageScans {
     /** About 3,500 offsets, so that a step delays the appends of the shard's thread only briefly. */
     private static final int STEP_BYTES = 256 << 10;
 
     /** Receives the current value of each offset that exists when its step runs. */
-    interface Visitor {
+    public interface Visitor {
         /** Called before the first offset of a page. */
         default void onPageStart(OffsetPage page) {}
 
@@ -31,27 +32,27 @@ final class PageScans {
     private final Set<OffsetPage> unfinished = new HashSet<>();
     private boolean loading;
 
-    PageScans(Visitor visitor) {
+    public PageScans(Visitor visitor) {
         this.visitor = visitor;
     }
 
     /** Queues a page, unless it is already queued or being visited. */
-    void add(StoredOffsets topic, OffsetPage page) {
+    public void add(StoredOffsets topic, OffsetPage page) {
         if (unfinished.add(page)) {
             queue.add(new Range(topic, page, 0, OffsetPage.SLOTS));
         }
     }
 
-    boolean isFinished() {
+    public boolean isFinished() {
         return unfinished.isEmpty();
     }
 
     /** Returns whether {@link #poll} has a step to start. */
-    boolean isDue() {
+    public boolean isDue() {
         return !loading && !queue.isEmpty();
     }
 
-    void poll(DecisionContext context) {
+    public void poll(DecisionContext context) {
         long room = Math.min(context.stepBytes(), STEP_BYTES);
         if (!isDue() || room <= 0) {
             return;

@@ -35,11 +35,11 @@ public final class PendingMembers {
         return ends.isEmpty();
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return ends.size() >= MAX;
     }
 
-    void add(String memberId, long endMs) {
+    public void add(String memberId, long endMs) {
         nextMs = Math.min(nextMs, endMs);
         if (ends.put(memberId, endMs) == null) {
             bytes += bytesOf(memberId);
@@ -47,7 +47,7 @@ public final class PendingMembers {
     }
 
     /** Removes an id and returns whether it was pending. */
-    boolean remove(String memberId) {
+    public boolean remove(String memberId) {
         boolean removed = ends.remove(memberId) != null;
         if (removed) {
             bytes -= bytesOf(memberId);

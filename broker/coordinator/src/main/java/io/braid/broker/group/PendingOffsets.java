@@ -2,6 +2,10 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.OffsetPending;
+import io.braid.broker.group.record.OffsetSettled;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
@@ -19,7 +23,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /** Offsets committed in open transactions, by producer and group. Owned by the core's thread. */
-final class PendingOffsets {
+public final class PendingOffsets {
     private static final long NONE = Long.MIN_VALUE;
 
     /** The estimated heap usage of the index entries for one producer and group. */
@@ -98,12 +102,12 @@ final class PendingOffsets {
     }
 
     /** Returns the member that committed a producer's pending offsets for a group, or "" if it is unknown. */
-    String committer(long producerId, String groupId) {
+    public String committer(long producerId, String groupId) {
         return byProducer.get(producerId).committers.getOrDefault(groupId, "");
     }
 
     /** Returns the partitions of {@code among} with a pending offset whose {@link #committer} matches. */
-    RangeSet partitions(String groupId, TopicImage topic, RangeSet among, Predicate<String> committers) {
+    public RangeSet partitions(String groupId, TopicImage topic, RangeSet among, Predicate<String> committers) {
         return RangeSet.of(ofGroup(groupId).entrySet().stream()
                 .filter(entry -> committers.test(committer(entry.getKey(), groupId)))
                 .map(entry -> entry.getValue().indexed(topic.name(), topic.id()))
@@ -113,7 +117,7 @@ final class PendingOffsets {
     }
 
     /** Returns whether any of a pattern's slots has a pending offset whose {@link #committer} matches. */
-    boolean hasIn(String groupId, RangeSet slots, Predicate<String> committers) {
+    public boolean hasIn(String groupId, RangeSet slots, Predicate<String> committers) {
         boolean[] found = {false};
         ofGroup(groupId).forEach((producerId, offsets) -> {
             if (committers.test(committer(producerId, groupId))) {
@@ -143,17 +147,17 @@ final class PendingOffsets {
         return new TreeSet<>(byGroup.keySet());
     }
 
-    boolean has(String groupId) {
+    public boolean has(String groupId) {
         return byGroup.containsKey(groupId);
     }
 
     /** Returns whether an open transaction may change the group's offset for the partition. */
-    boolean has(String groupId, String topic, Uuid topicId, int partition) {
+    public boolean has(String groupId, String topic, Uuid topicId, int partition) {
         return latestCommitMs(groupId, topic, topicId, partition) != NONE;
     }
 
     /** Returns the greatest commit time among the group's pending offsets for the partition, or {@link Long#MIN_VALUE}. */
-    long latestCommitMs(String groupId, String topic, Uuid topicId, int partition) {
+    public long latestCommitMs(String groupId, String topic, Uuid topicId, int partition) {
         long latestMs = NONE;
         for (GroupOffsets offsets : ofGroup(groupId).values()) {
             CommittedOffset offset = offsets.getOnHeap(topic, topicId, partition);
@@ -165,7 +169,7 @@ final class PendingOffsets {
     }
 
     /** Returns whether another producer has a pending offset for the same group and partition. */
-    boolean hasCompetitor(OffsetPending pending) {
+    public boolean hasCompetitor(OffsetPending pending) {
         return ofGroup(pending.groupId()).entrySet().stream()
                 .anyMatch(other -> other.getKey() != pending.producerId()
                         && other.getValue().getOnHeap(pending.topic(), pending.topicId(), pending.partition()) != null);
@@ -176,7 +180,7 @@ final class PendingOffsets {
     }
 
     /** Returns a producer's pending offsets if their transaction's stamp is at most {@code stamp}. */
-    List<OffsetPending> of(long producerId, long stamp) {
+    public List<OffsetPending> of(long producerId, long stamp) {
         List<OffsetPending> found = new ArrayList<>();
         OfProducer producer = byProducer.get(producerId);
         if (producer != null && producer.stamp <= stamp) {
@@ -197,7 +201,7 @@ final class PendingOffsets {
     }
 
     /** Returns the tombstones of a group's pending offsets for one partition. */
-    List<OffsetSettled> tombstones(String groupId, TopicImage topic, int partition) {
+    public List<OffsetSettled> tombstones(String groupId, TopicImage topic, int partition) {
         return ofGroup(groupId).entrySet().stream()
                 .filter(entry -> entry.getValue().getOnHeap(topic.name(), topic.id(), partition) != null)
                 .map(entry -> new OffsetSettled(groupId, entry.getKey(), topic.name(), partition))

@@ -48,7 +48,7 @@ public final class ResumePoints {
     }
 
     /** Stores a point that overlaps no other, unless memory is short. Points never use the node's reserve. */
-    void offer(String groupId, Uuid topicId, Owned owned, String user, long nowMs) {
+    public void offer(String groupId, Uuid topicId, Owned owned, String user, long nowMs) {
         keepOnly(groupId, kindOf(topicId));
         OfGroup group = byGroup.getOrDefault(groupId, new OfGroup());
         long bytes = bytes(groupId, owned);
@@ -67,7 +67,7 @@ public final class ResumePoints {
     }
 
     /** Removes and returns every point that covers any of the partitions. */
-    Set<Owned> take(String groupId, Uuid topicId, RangeSet partitions) {
+    public Set<Owned> take(String groupId, Uuid topicId, RangeSet partitions) {
         TopicResumePoints topic = of(groupId, topicId);
         Set<Owned> taken = topic == null ? Set.of() : topic.overlapping(partitions);
         taken.forEach(owned -> remove(groupId, topicId, owned));
@@ -116,7 +116,7 @@ public final class ResumePoints {
         }
     }
 
-    void onTopicsDeleted(Collection<TopicImage> topics) {
+    public void onTopicsDeleted(Collection<TopicImage> topics) {
         if (byGroup.isEmpty()) {
             return;
         }

@@ -1,6 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.group.record.CommittedOffset;
+import io.braid.broker.group.record.OffsetRemoved;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.NavigableMap;
@@ -11,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * A group's offsets for a topic in which it has many. The values are in the {@link OffsetStore}, and the heap holds
  * only the {@link OffsetPage}s. Owned by the core's thread.
  */
-final class StoredOffsets extends IndexedOffsets {
+public final class StoredOffsets extends IndexedOffsets {
     private static final int OBJECT_BYTES = 320;
 
     private final String groupId;
@@ -33,11 +35,11 @@ final class StoredOffsets extends IndexedOffsets {
         this.store = store;
     }
 
-    String groupId() {
+    public String groupId() {
         return groupId;
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
@@ -47,7 +49,7 @@ final class StoredOffsets extends IndexedOffsets {
     }
 
     @Override
-    boolean has(int partition) {
+    public boolean has(int partition) {
         OffsetPage page = page(partition);
         return page != null && page.present().get(OffsetPage.slotOf(partition));
     }
@@ -60,7 +62,7 @@ final class StoredOffsets extends IndexedOffsets {
     }
 
     @Override
-    RangeSet occupied(RangeSet among) {
+    public RangeSet occupied(RangeSet among) {
         RangeSet.Builder occupied = new RangeSet.Builder();
         int[] bounds = among.bounds();
         for (int i = 0; i < bounds.length; i += 2) {
@@ -76,7 +78,7 @@ final class StoredOffsets extends IndexedOffsets {
     }
 
     /** Returns the page of a partition, or null if it has no offsets. */
-    OffsetPage page(int partition) {
+    public OffsetPage page(int partition) {
         int first = partition - OffsetPage.slotOf(partition);
         if (recent == null || recent.partition(0) != first || recent.present().isEmpty()) {
             recent = pages.get(first);
@@ -85,7 +87,7 @@ final class StoredOffsets extends IndexedOffsets {
     }
 
     /** Returns the pages in partition order. The collection is not a copy. */
-    Collection<OffsetPage> pages() {
+    public Collection<OffsetPage> pages() {
         return pages.values();
     }
 
@@ -132,7 +134,7 @@ final class StoredOffsets extends IndexedOffsets {
         size = 0;
     }
 
-    OffsetRemoved tombstone(int partition) {
+    public OffsetRemoved tombstone(int partition) {
         return new OffsetRemoved(groupId, name, topicId(), partition);
     }
 

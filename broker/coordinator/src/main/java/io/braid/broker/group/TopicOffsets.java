@@ -4,7 +4,7 @@ import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 
 /** A group's offsets for one topic, by partition. No method reads from disk. Owned by the core's thread. */
-abstract sealed class TopicOffsets permits IndexedOffsets, OverflowTopic {
+public abstract sealed class TopicOffsets permits IndexedOffsets, OverflowTopic {
     private final long idMsb;
     private final long idLsb;
 
@@ -13,7 +13,7 @@ abstract sealed class TopicOffsets permits IndexedOffsets, OverflowTopic {
         idLsb = topicId.getLeastSignificantBits();
     }
 
-    final Uuid topicId() {
+    public final Uuid topicId() {
         return new Uuid(idMsb, idLsb);
     }
 
@@ -22,8 +22,8 @@ abstract sealed class TopicOffsets permits IndexedOffsets, OverflowTopic {
     }
 
     /** Returns whether the partition may have an offset. The result is exact for {@link IndexedOffsets}. */
-    abstract boolean has(int partition);
+    public abstract boolean has(int partition);
 
     /** Returns the partitions of {@code among} that have an offset, and possibly their neighbors. */
-    abstract RangeSet occupied(RangeSet among);
+    public abstract RangeSet occupied(RangeSet among);
 }

@@ -10,21 +10,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** A group's resume points for one topic, indexed by partition. They never overlap. Owned by the core's thread. */
-final class TopicResumePoints {
+public final class TopicResumePoints {
     /** A point and the member whose commits leave it valid. Compared by identity. */
-    static final class Owned {
+    public static final class Owned {
         // Estimated heap bytes. The first includes the maps of a group that has no other point.
         private static final int POINT_BYTES = 720;
         private static final int INDEXED_RANGE_BYTES = 64;
         private static final int POSITION_BYTES = 40;
 
-        final ResumePoint point;
-        final String memberId;
+        public final ResumePoint point;
+        public final String memberId;
 
         /** Whether the owner has committed an offset that may be beyond the fences. */
-        boolean advanced;
+        public boolean advanced;
 
-        Owned(ResumePoint point, String memberId) {
+        public Owned(ResumePoint point, String memberId) {
             this.point = point;
             this.memberId = memberId;
         }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
  * leader normally does this, but a restarted one does not know the partition counts that its predecessor used. Before
  * KIP-814, it does not even know that it leads. Not persisted; owned by the group.
  */
-final class UnassignedPartitions {
+public final class UnassignedPartitions {
     static final long CHECK_INTERVAL_MS = 30_000;
 
     /** The assignors that assign every partition. Any other may omit some on purpose. */
@@ -44,7 +44,7 @@ final class UnassignedPartitions {
     }
 
     /** Makes a check due now, and periodically for the rest of the generation. */
-    void onLeaderRestarted(long nowMs) {
+    public void onLeaderRestarted(long nowMs) {
         nextCheckMs = nowMs;
         if (assignsAll()) {
             acceptedCount = UNKNOWN;
@@ -52,7 +52,7 @@ final class UnassignedPartitions {
     }
 
     /** Runs a check if one is due, and returns whether the group must rebalance. */
-    boolean check(DecisionContext context) {
+    public boolean check(DecisionContext context) {
         if (context.nowMs() < nextCheckMs || group.state() != ClassicState.STABLE) {
             return false;
         }

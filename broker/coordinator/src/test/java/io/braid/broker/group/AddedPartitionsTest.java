@@ -2,6 +2,11 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.DeleteOffsets;
+import io.braid.broker.group.decision.SyncGroup;
+import io.braid.broker.group.record.GroupStarted;
+import io.braid.broker.group.record.TopicStarted;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.NewTopic;

@@ -1,15 +1,16 @@
 package io.braid.broker.group;
 
-import static io.braid.broker.group.CoreDriver.REBALANCE_MS;
-import static io.braid.broker.group.CoreDriver.SESSION_MS;
-import static io.braid.broker.group.CoreDriver.joinRequest;
+import static io.braid.broker.group.decision.CoreDriver.REBALANCE_MS;
+import static io.braid.broker.group.decision.CoreDriver.SESSION_MS;
+import static io.braid.broker.group.decision.CoreDriver.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.DeferredResponse;
-import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.broker.group.api.OffsetFetchHandler;
 import io.braid.broker.group.api.SingleGroupHandlers;
 import io.braid.broker.group.api.SyncGroupHandler;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.CoreDriver.Sent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.kafka.common.message.HeartbeatRequestData;

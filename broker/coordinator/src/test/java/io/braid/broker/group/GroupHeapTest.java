@@ -3,6 +3,9 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.SyncGroup;
+import io.braid.broker.group.record.GroupRecord;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,8 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Reply;
-import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.broker.group.consumer.Requests;
+import io.braid.broker.group.decision.CommitOffsets;
+import io.braid.broker.group.decision.CommitOffsetsInTransaction;
+import io.braid.broker.group.decision.CompletePendingOffsets;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.CoreDriver.Sent;
+import io.braid.broker.group.decision.DeleteOffsets;
+import io.braid.broker.group.decision.GroupCore;
+import io.braid.broker.group.decision.SyncGroup;
 import io.braid.broker.transaction.TransactionEnd;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.store.OffsetFiles;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.state.CorruptStateException;

@@ -3,8 +3,13 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Reply;
-import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.CoreDriver.Sent;
+import io.braid.broker.group.decision.DeleteOffsets;
+import io.braid.broker.group.decision.DescribeGroup;
+import io.braid.broker.group.decision.GroupFilter;
+import io.braid.broker.group.record.OffsetRemoved;
 import io.braid.controller.Command;
 import io.braid.image.TopicImage;
 import java.nio.charset.StandardCharsets;

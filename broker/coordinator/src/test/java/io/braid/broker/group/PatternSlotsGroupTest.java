@@ -3,6 +3,8 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.group.consumer.Requests;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.record.GroupStarted;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;

@@ -2,7 +2,11 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.CoreDriver.Sent;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.CoreDriver.Sent;
+import io.braid.broker.group.decision.SyncGroup;
+import io.braid.broker.group.record.ClassicGroupChanged;
+import io.braid.broker.group.record.ClassicGroupRemoved;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,6 +4,11 @@ import static io.braid.protocol.scan.RangeSet.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.group.consumer.Requests;
+import io.braid.broker.group.decision.ClaimResumePoints;
+import io.braid.broker.group.decision.CommitOffsetsInTransaction;
+import io.braid.broker.group.decision.CompletePendingOffsets;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.protocol.scan.AssignmentRanges;
 import io.braid.protocol.scan.RangeSet;

@@ -1,13 +1,15 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.group.decision.GroupCore;
+import io.braid.broker.group.store.OffsetStorage;
 import io.braid.log.state.StateBudget;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /** The defaults with which tests create a core. */
 public final class TestGroups {
-    static final GroupConfig DEFAULT_CONFIG =
+    public static final GroupConfig DEFAULT_CONFIG =
             new GroupConfig(6000, 1_800_000, 3000, Integer.MAX_VALUE, 7L * 24 * 60 * 60_000, 600_000, 4096);
 
     private TestGroups() {}
@@ -19,7 +21,7 @@ public final class TestGroups {
     }
 
     /** Creates a store that is never used, because all offsets stay on the heap. */
-    static OffsetStore heapOnly() {
+    public static OffsetStore heapOnly() {
         OffsetStorage.Limits never =
                 new OffsetStorage.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         return new OffsetStore(

@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.store.OffsetStorage;
 import io.braid.log.state.StateBudget;
 
 /** Creates offset storage for the tests of other modules. */

@@ -3,6 +3,13 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.decision.CommitOffsetsInTransaction;
+import io.braid.broker.group.decision.CompletePendingOffsets;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.DeleteOffsets;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.OffsetCommitted;
+import io.braid.broker.group.record.OffsetPending;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.controller.Command;
 import java.util.HashMap;

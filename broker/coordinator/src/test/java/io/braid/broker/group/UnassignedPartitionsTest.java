@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.decision.CoreDriver;
+import io.braid.broker.group.decision.SyncGroup;
 import io.braid.controller.Command;
 import io.braid.controller.PoolPolicy;
 import io.braid.protocol.scan.RangeSet;

@@ -1,8 +1,8 @@
 package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
-import io.braid.image.Acls;
 import io.braid.image.TopicImage;
+import io.braid.image.acl.Acls;
 import io.braid.protocol.network.SharedBudget;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;

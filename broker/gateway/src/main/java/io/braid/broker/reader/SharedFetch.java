@@ -2,8 +2,8 @@ package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.cursor.Position;
 import io.braid.protocol.fetch.IncrementalFetch;
 import io.netty.util.concurrent.EventExecutor;

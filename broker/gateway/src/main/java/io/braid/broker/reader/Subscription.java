@@ -1,7 +1,7 @@
 package io.braid.broker.reader;
 
 import io.braid.broker.handler.ReadQuota;
-import io.braid.image.Acls;
+import io.braid.image.acl.Acls;
 import io.braid.protocol.Principal;
 import io.braid.protocol.cursor.Position;
 import io.braid.protocol.network.SharedBudget;

@@ -6,7 +6,7 @@ import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyRequirement;

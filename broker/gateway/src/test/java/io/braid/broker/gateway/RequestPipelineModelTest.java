@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.gateway.ModelBrokers.Call;
 import io.braid.broker.gateway.ModelBrokers.Change;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

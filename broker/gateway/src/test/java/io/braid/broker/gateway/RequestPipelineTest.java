@@ -2,7 +2,7 @@ package io.braid.broker.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyVersion;
 import java.util.ArrayList;

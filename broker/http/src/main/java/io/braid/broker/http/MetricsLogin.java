@@ -1,7 +1,7 @@
 package io.braid.broker.http;
 
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.TextFile;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.component.Component;
-import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.config.key.ReplicationKeys;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.link.MirrorActivity;
@@ -124,7 +124,7 @@ public final class Mirroring implements Component {
                         node.queues(),
                         node.peers(),
                         node.background(),
-                        MemoryKeys.schemaQuota(config.values(), ""),
+                        MemoryPlan.schemaQuota(config.values(), ""),
                         config.values().get(ReplicationKeys.ERASE_DELAY_MS),
                         (image, link) -> Drivers.driverOf(link, image)),
                 new TopicDiscovery(

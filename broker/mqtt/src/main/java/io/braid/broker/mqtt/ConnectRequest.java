@@ -1,7 +1,7 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;

@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
 import io.braid.protocol.network.HandshakeTurn;
 import io.braid.protocol.network.SharedBudget;
 import io.netty.channel.Channel;

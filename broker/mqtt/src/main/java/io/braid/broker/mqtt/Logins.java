@@ -2,10 +2,10 @@ package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Identity;
 import io.braid.broker.authentication.Passwords;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.MqttKeys;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.token.StreamToken;
 import io.braid.broker.token.TokenScope;

@@ -1,9 +1,9 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttKeys;
-import io.braid.broker.config.MqttTopicNames;
-import io.braid.broker.config.SchemaValidation;
 import io.braid.broker.config.TopicSettings;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.broker.config.value.SchemaValidation;
 import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.writer.Append;

@@ -1,9 +1,9 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.HostPort;
-import io.braid.broker.config.MqttKeys;
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.produce.ReservedHeader;
 import io.braid.image.ClusterImage;

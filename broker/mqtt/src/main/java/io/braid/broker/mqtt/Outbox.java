@@ -1,7 +1,7 @@
 package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.reader.Page;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;

@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

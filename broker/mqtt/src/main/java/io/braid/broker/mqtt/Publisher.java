@@ -1,7 +1,7 @@
 package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.data.Sender;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.image.TopicImage;

@@ -1,7 +1,7 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.WillKeys;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyListPosition;

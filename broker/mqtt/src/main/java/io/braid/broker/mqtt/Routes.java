@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttKeys;
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.image.BrokerImage;
 import io.braid.image.Erasure;
 import io.braid.protocol.limit.RetryDelay;

@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.reader.Page;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.reader.Subscription;

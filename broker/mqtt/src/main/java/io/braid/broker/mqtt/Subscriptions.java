@@ -2,8 +2,8 @@ package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.MqttKeys;
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttKeys;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.mqtt.MqttProperties;

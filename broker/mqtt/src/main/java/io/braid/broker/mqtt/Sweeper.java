@@ -1,6 +1,6 @@
 package io.braid.broker.mqtt;
 
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;

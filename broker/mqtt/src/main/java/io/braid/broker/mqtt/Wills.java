@@ -2,8 +2,8 @@ package io.braid.broker.mqtt;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.Identity;
-import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.WillKeys;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.writer.Append;
 import io.braid.image.TopicImage;

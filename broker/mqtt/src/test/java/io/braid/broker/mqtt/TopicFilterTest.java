@@ -3,7 +3,7 @@ package io.braid.broker.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.broker.config.MqttKeys;
+import io.braid.broker.config.key.MqttKeys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

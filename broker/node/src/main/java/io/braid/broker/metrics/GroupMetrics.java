@@ -1,9 +1,9 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.group.GroupEvents;
-import io.braid.broker.group.GroupStats;
-import io.braid.broker.group.OffsetStorage;
+import io.braid.broker.group.service.GroupEvents;
+import io.braid.broker.group.service.GroupStats;
+import io.braid.broker.group.store.OffsetStorage;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.HashMap;

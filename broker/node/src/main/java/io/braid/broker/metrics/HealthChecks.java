@@ -1,7 +1,7 @@
 package io.braid.broker.metrics;
 
-import io.braid.broker.config.CoordinatorKeys;
-import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.key.CoordinatorKeys;
+import io.braid.broker.config.key.MemoryKeys;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;

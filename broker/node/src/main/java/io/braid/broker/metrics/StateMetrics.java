@@ -1,7 +1,7 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.keys.KeyIndexer;
-import io.braid.broker.shard.StateCounters;
+import io.braid.broker.shard.component.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.log.state.StateBudget;
 import java.util.function.Supplier;

@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.broker.GeneratedPage;
+import io.braid.broker.config.value.ConfigurationPage;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.braid.broker.fuzz;
 
-import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.ShareExtensions;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.braid.broker.authentication.InitialUsers;
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.tls.CertificateAuthority;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;

@@ -1,7 +1,7 @@
 package io.braid.broker.fuzz;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.protocol.message.ByteWriter;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.braid.broker.fuzz;
 
 import io.braid.controller.Command;
-import io.braid.controller.ProposalCodec;
+import io.braid.controller.state.ProposalCodec;
 import io.braid.quorum.message.SubmitCommandRequest;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;

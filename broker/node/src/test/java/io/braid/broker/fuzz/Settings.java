@@ -1,10 +1,10 @@
 package io.braid.broker.fuzz;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.GroupKeys;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.RuleKeys;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.GroupKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -3,11 +3,11 @@ package io.braid.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
-import io.braid.broker.group.GroupStats;
+import io.braid.broker.group.service.GroupStats;
 import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.queue.admin.QueueCensus;
-import io.braid.broker.shard.StateCounters;
+import io.braid.broker.shard.component.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueTotals;

@@ -7,9 +7,9 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
-import io.braid.image.PoolImage;
-import io.braid.image.Relocation;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.PoolImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -2,10 +2,11 @@ package io.braid.broker.queue;
 
 import io.braid.broker.queue.read.BatchWindows;
 import io.braid.broker.queue.read.QueueLog;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.view.TopicNames;
 import io.braid.broker.view.ViewReader;
@@ -76,7 +77,7 @@ record QueueReads(
             this.read = read;
         }
 
-        void take(Shards.Snapshots snapshots) {
+        void take(ShardSnapshots snapshots) {
             if (request.watch() != null) {
                 request.watch().arm();
             }

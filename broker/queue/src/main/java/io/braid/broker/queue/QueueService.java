@@ -1,6 +1,6 @@
 package io.braid.broker.queue;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -46,8 +46,8 @@ import io.braid.broker.share.TopicWaiter;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.braid.image.CopyKey;
-import io.braid.image.Location;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Location;
 import io.braid.log.retention.RetentionHolds;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.IOException;

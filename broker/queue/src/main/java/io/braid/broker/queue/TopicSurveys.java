@@ -1,8 +1,8 @@
 package io.braid.broker.queue;
 
 import io.braid.broker.queue.core.TopicIo;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.RangeSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.RangeSnapshot;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.TopicRanges;

@@ -1,10 +1,11 @@
 package io.braid.broker.queue;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.queue.core.TopicIo;
 import io.braid.broker.queue.read.QueueLog;
-import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.CommittedLog;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.share.PartitionBits;
 import io.braid.log.read.PartitionView;
@@ -54,8 +55,7 @@ final class TopicWatch implements FetchInterest {
     }
 
     /** Registers the watch and fixes the position of {@code latest}, which must not depend on how long the survey waits. */
-    private void begin(
-            Shards.Snapshots snapshots, Uuid topicId, long timestampMs, long storedLsn, TopicSurveys surveys) {
+    private void begin(ShardSnapshots snapshots, Uuid topicId, long timestampMs, long storedLsn, TopicSurveys surveys) {
         CommittedLog committed = snapshots.committedLog(Long.MAX_VALUE, null).orElse(null);
         if (ended || committed == null) {
             return;

@@ -1,8 +1,8 @@
 package io.braid.broker.access;
 
-import io.braid.image.ResourceName;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.image.acl.ResourceName;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,7 +1,7 @@
 package io.braid.broker.access;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ResourceName;
+import io.braid.image.acl.ResourceName;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;

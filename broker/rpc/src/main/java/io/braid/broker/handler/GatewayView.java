@@ -1,9 +1,9 @@
 package io.braid.broker.handler;
 
-import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.ListenerKeys;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.ListenerKeys;
+import io.braid.broker.config.value.Listener;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;

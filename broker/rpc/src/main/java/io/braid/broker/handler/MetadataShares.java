@@ -1,6 +1,6 @@
 package io.braid.broker.handler;
 
-import io.braid.controller.MetadataBudget;
+import io.braid.controller.state.MetadataBudget;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import java.util.HashMap;

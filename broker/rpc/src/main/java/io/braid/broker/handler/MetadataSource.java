@@ -2,13 +2,13 @@ package io.braid.broker.handler;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.HeapTopicFiles;
-import io.braid.controller.MetadataBudget;
-import io.braid.controller.TopicFileAccess;
+import io.braid.controller.state.HeapTopicFiles;
+import io.braid.controller.state.MetadataBudget;
+import io.braid.controller.state.TopicFileAccess;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.braid.quorum.ImageListener;
+import io.braid.quorum.session.ImageListener;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;

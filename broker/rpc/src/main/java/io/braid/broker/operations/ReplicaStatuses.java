@@ -2,7 +2,7 @@ package io.braid.broker.operations;
 
 import io.braid.broker.operator.ShardStatsResponse;
 import io.braid.broker.operator.ShardStatus;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.braid.broker.operations;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.RuleName;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

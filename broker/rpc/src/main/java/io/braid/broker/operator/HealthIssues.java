@@ -3,7 +3,7 @@ package io.braid.broker.operator;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.braid.broker.operator;
 
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureExtent;
 import io.braid.image.Erasures;

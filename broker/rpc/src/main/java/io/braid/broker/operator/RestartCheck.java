@@ -1,10 +1,10 @@
 package io.braid.broker.operator;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.braid.broker.operator;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

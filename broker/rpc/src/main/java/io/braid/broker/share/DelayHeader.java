@@ -2,8 +2,8 @@ package io.braid.broker.share;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.broker.config.Quantities;
-import io.braid.broker.config.Times;
+import io.braid.broker.config.value.Quantities;
+import io.braid.broker.config.value.Times;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.braid.broker.share;
 
-import io.braid.broker.config.QueueKeys;
+import io.braid.broker.config.key.QueueKeys;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;

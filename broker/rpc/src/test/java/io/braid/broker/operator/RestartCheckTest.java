@@ -3,12 +3,12 @@ package io.braid.broker.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.BrokerImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumInfo.VoterInfo;

@@ -1,6 +1,6 @@
 package io.braid.broker.schema;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;

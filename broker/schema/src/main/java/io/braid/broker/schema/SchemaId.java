@@ -7,7 +7,7 @@ import java.util.UUID;
 public record SchemaId(int number, Optional<UUID> guid) {
 
     /** Returns the path of the schema in the registry's API. */
-    String path() {
+    public String path() {
         return (guid.isPresent() ? "/schemas/guids/" : "/schemas/ids/") + this;
     }
 

@@ -1,8 +1,8 @@
 package io.braid.broker.acl;
 
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.config.AccessKeys;
-import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.key.AccessKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.ClusterImage;
 import java.util.Set;
 import java.util.function.Supplier;

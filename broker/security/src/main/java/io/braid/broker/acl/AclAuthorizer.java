@@ -2,9 +2,9 @@ package io.braid.broker.acl;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.MqttTopicNames;
-import io.braid.image.Acls;
-import io.braid.image.ResourceName;
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.image.acl.Acls;
+import io.braid.image.acl.ResourceName;
 import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.broker.acl;
 
-import io.braid.image.Acls;
-import io.braid.image.ResourceName;
+import io.braid.image.acl.Acls;
+import io.braid.image.acl.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

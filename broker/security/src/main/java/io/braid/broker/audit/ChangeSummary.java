@@ -1,7 +1,7 @@
 package io.braid.broker.audit;
 
 import io.braid.broker.operator.OperatorResponse;
-import io.braid.controller.ProposalCodec;
+import io.braid.controller.state.ProposalCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.DeletePrefixResponse;

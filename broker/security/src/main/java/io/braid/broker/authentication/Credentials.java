@@ -1,9 +1,9 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.DelegationTokenKeys;
+import io.braid.broker.config.key.DelegationTokenKeys;
 import io.braid.broker.delegation.TokenKey;
 import io.braid.image.ClusterImage;
-import io.braid.image.DelegationToken;
+import io.braid.image.acl.DelegationToken;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,11 +1,11 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.DelegationTokenKeys;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.SaslKeys;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.DelegationTokenKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.controller.CredentialRevocation;
 import io.braid.image.ClusterImage;
 import java.util.List;

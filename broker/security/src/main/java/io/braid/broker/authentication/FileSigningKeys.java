@@ -1,6 +1,6 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.value.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

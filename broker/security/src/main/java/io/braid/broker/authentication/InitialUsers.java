@@ -1,9 +1,9 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.ConfigProblem;
-import io.braid.broker.config.SaslKeys;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.TextFile;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;

@@ -1,7 +1,7 @@
 package io.braid.broker.authentication;
 
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.key.SaslKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

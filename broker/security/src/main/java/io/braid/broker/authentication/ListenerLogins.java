@@ -1,8 +1,8 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.DelegationTokenKeys;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.key.DelegationTokenKeys;
+import io.braid.broker.config.key.SaslKeys;
 import io.braid.broker.delegation.TokenKey;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;

@@ -1,10 +1,10 @@
 package io.braid.broker.authentication;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.value.Listener;
 import io.braid.broker.delegation.TokenSession;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;

@@ -1,6 +1,6 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.key.SaslKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.key.SaslKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.braid.broker.delegation;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.DelegationTokenKeys;
+import io.braid.broker.config.key.DelegationTokenKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.controller.Command;

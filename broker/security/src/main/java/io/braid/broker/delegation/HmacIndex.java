@@ -1,7 +1,7 @@
 package io.braid.broker.delegation;
 
-import io.braid.image.DelegationToken;
-import io.braid.image.DelegationTokens;
+import io.braid.image.acl.DelegationToken;
+import io.braid.image.acl.DelegationTokens;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HashMap;

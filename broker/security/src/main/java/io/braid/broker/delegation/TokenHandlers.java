@@ -4,12 +4,12 @@ import static org.apache.kafka.common.security.auth.KafkaPrincipal.USER_TYPE;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.DelegationTokenKeys;
+import io.braid.broker.config.key.DelegationTokenKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.image.DelegationToken;
+import io.braid.image.acl.DelegationToken;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
 import java.util.List;

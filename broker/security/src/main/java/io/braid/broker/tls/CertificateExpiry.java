@@ -1,7 +1,7 @@
 package io.braid.broker.tls;
 
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.SslKeys;
 import io.braid.broker.operator.CertificateIssues;
 import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;

@@ -1,19 +1,19 @@
 package io.braid.broker.tls;
 
-import io.braid.broker.config.ConfigProblem;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.PeerListener;
-import io.braid.broker.config.TextFile;
-import io.braid.broker.config.TlsKeys;
+import io.braid.broker.config.key.TlsKeys;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ConfigValues;
+import io.braid.broker.config.value.TextFile;
 import io.braid.broker.tls.CertificateExpiry.Store;
 import io.braid.protocol.network.CertificateFlaw;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.MutualTls;
 import io.braid.protocol.network.ServerConfig;
-import io.braid.quorum.RaftTls;
-import io.braid.quorum.TlsFiles;
+import io.braid.quorum.raft.RaftTls;
+import io.braid.quorum.raft.TlsFiles;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;

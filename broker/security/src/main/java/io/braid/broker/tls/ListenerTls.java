@@ -1,7 +1,7 @@
 package io.braid.broker.tls;
 
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.SslKeys;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ListenerSecurity;
 import io.netty.handler.ssl.ApplicationProtocolConfig;

@@ -1,13 +1,13 @@
 package io.braid.broker.tls;
 
-import io.braid.broker.config.AccessKeys;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.PeerListener;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.AccessKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.protocol.network.BoringSsl;
 import io.braid.protocol.network.MutualTls;
-import io.braid.quorum.RaftTls;
+import io.braid.quorum.raft.RaftTls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;

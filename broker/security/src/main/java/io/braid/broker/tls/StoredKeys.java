@@ -1,9 +1,9 @@
 package io.braid.broker.tls;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SslKeys;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.TextFile;
 import io.braid.protocol.network.CertificateFlaw;
 import java.io.IOException;
 import java.nio.file.Path;

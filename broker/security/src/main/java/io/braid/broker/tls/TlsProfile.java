@@ -1,8 +1,8 @@
 package io.braid.broker.tls;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
-import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.key.SslKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.protocol.network.BoringSsl;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;

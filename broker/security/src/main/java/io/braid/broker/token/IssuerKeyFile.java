@@ -1,6 +1,6 @@
 package io.braid.broker.token;
 
-import io.braid.broker.config.StreamKeys;
+import io.braid.broker.config.key.StreamKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

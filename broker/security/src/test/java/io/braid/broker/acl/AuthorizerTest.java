@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.NodeConfig;
-import io.braid.image.Acls;
+import io.braid.broker.config.key.MqttTopicNames;
+import io.braid.broker.config.value.ConfigException;
+import io.braid.image.acl.Acls;
 import io.braid.protocol.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

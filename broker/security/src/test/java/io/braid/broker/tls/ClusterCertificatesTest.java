@@ -2,8 +2,8 @@ package io.braid.broker.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.braid.broker.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.braid.broker.cleaner;
 
-import io.braid.broker.config.CleanerKeys;
-import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.key.CleanerKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.log.compact.CompactionLimits;
 
 /**

@@ -1,7 +1,7 @@
 package io.braid.broker.empty;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.config.RuleKeys;
+import io.braid.broker.config.key.RuleKeys;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
@@ -21,8 +21,8 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.PrefixRules;
 import io.braid.image.RetentionPause;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.memory.HeapLoan;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.braid.broker.move;
 
-import io.braid.image.Location;
+import io.braid.image.placement.Location;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 

@@ -11,7 +11,7 @@ import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.CopyKey;
-import io.braid.image.Relocation;
+import io.braid.image.placement.Relocation;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.limit.RetryDelay;
 import io.braid.protocol.records.BatchHeader;

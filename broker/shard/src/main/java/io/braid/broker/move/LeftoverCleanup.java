@@ -4,8 +4,8 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.controller.MoveStep;
 import io.braid.image.CopyKey;
-import io.braid.image.Location;
-import io.braid.image.Relocation;
+import io.braid.image.placement.Location;
+import io.braid.image.placement.Relocation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -7,7 +7,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.LogComparison;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.braid.broker.shard.replica.LogComparison;
 import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.table.PartitionKey;

@@ -11,7 +11,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.LeaderShards;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;

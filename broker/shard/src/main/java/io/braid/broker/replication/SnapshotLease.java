@@ -1,6 +1,6 @@
 package io.braid.broker.replication;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -7,7 +7,7 @@ import io.braid.broker.peer.ReplicaSnapshotResponse;
 import io.braid.broker.shard.LeaderShards;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.protocol.network.RequestContext;

@@ -7,7 +7,7 @@ import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,12 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.directory.HeldShards;
+import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.directory.LogDirectoryOfflineException;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ElectionHistory;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.store.StoreException;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.broker.shard.replica.AppendRule;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyStaging;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The partitions that links, moves and restores copy into a shard, and the leader's responses to the queries of
  * {@link MirrorShardAccess}. Each response waits until the log that it describes is committed. Owned by the shard thread.
  */
-final class CopiedPartitions extends ShardComponent implements AppendRule {
+final class CopiedPartitions extends ShardComponent<ShardHost> implements AppendRule {
 
     /** Null until the first copy. */
     private CopyStaging staging;

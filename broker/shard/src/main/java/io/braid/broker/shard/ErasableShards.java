@@ -1,9 +1,11 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.ShardCall.Delivery;
+import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.erase.ErasurePolicy;
 import io.braid.log.erase.LogErasure;

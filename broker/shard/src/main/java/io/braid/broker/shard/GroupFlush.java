@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
  * Requests fsyncs of a shard's log for the entries that need them, and on demand. One request is in flight at a
  * time, and another follows if such entries were appended meanwhile. Owned by the shard thread.
  */
-final class GroupFlush extends ShardComponent {
+final class GroupFlush extends ShardComponent<ShardHost> {
 
     private final List<CompletableFuture<Void>> awaitingCurrent = new ArrayList<>();
     private final List<CompletableFuture<Void>> awaitingNext = new ArrayList<>();
     private final FlushThread flushThread;
     private boolean requested;
 
-    GroupFlush(ShardHost host) {
+    GroupFlush(ShardHost host, FlushThread flushThread) {
         super(host);
-        this.flushThread = context.flushThreads().apply(host.shardId());
+        this.flushThread = flushThread;
     }
 
     /** Requests an fsync if one is needed. A follower must call this before it reports its position. */

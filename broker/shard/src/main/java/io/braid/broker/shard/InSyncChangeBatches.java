@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.InSyncProposer;
 import io.braid.controller.Command;
 import io.braid.controller.Command.AlterShard;
 import io.braid.controller.Command.AlterShards;

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.controller.Command;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the shard thread; results arrive on other threads and are passed to it.
  */
-final class InSyncChanges extends ShardComponent {
+final class InSyncChanges extends ShardComponent<ShardHost> {
     private static final Logger LOG = LoggerFactory.getLogger(InSyncChanges.class);
 
     private final InSyncWithdrawal withdrawal;

@@ -3,7 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.Command;
 import io.braid.controller.Command.InSyncReplica;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Optional;
 

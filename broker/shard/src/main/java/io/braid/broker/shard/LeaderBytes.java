@@ -1,9 +1,9 @@
 package io.braid.broker.shard;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.table.SizeChanges;

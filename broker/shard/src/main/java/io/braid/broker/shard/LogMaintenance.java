@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -7,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Schedules the maintenance of a shard's log. The shard thread, which owns this object, polls for due work, and long
  * jobs run in the background. The log must not be closed before {@link #awaitJobs} has returned.
  */
-final class LogMaintenance extends ShardComponent {
+final class LogMaintenance extends ShardComponent<ShardHost> {
     /** The number of inline batches after which the shard thread polls without waiting for its timer. */
     private static final int BATCHES_PER_POLL = 1024;
 

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.append.AppendTask;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionCopy;

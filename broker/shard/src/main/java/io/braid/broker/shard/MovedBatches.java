@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardContext;
 import io.braid.image.CopyKey;
 import io.braid.log.SharedLog;
 import io.braid.log.entry.EntryRun;
@@ -26,7 +27,7 @@ public final class MovedBatches {
 
     /** Implements {@link io.braid.broker.move.MoveHost#read}. No thread waits for an object store. */
     static CompletableFuture<byte[]> read(
-            SharedLog log, int row, long from, long end, int maxBytes, ShardHost.Context context) {
+            SharedLog log, int row, long from, long end, int maxBytes, ShardContext context) {
         PartitionTable table = log.partitions();
         Uuid topicId = new Uuid(table.topicIdMsb(row), table.topicIdLsb(row));
         int storedAs = table.partition(row);

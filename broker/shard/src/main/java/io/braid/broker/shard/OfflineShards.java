@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.InSyncProposer;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.Command;
 import io.braid.protocol.runtime.NodeRuntime;

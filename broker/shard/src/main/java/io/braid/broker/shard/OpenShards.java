@@ -1,10 +1,18 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.ShardCall.Delivery;
+import io.braid.broker.shard.component.InSyncProposer;
+import io.braid.broker.shard.component.ShardContext;
+import io.braid.broker.shard.component.ShardEvents;
+import io.braid.broker.shard.component.ShardMessage;
+import io.braid.broker.shard.component.StateCounters;
+import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
-import io.braid.image.ShardImage;
+import io.braid.broker.shard.retention.ExpiryKeys;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.keys.KeyIndexPolicy;
@@ -50,7 +58,8 @@ final class OpenShards {
 
     private final NodeRuntime runtime;
     private final LogDirectories directories;
-    private final ShardHost.Context context;
+    private final ShardContext context;
+    private final ExpiryKeys expiryKeys = new ExpiryKeys();
     private final List<ShardThread> threads = new ArrayList<>();
     private final Map<Uuid, FlushThread> flushThreads = new LinkedHashMap<>(); // By directory id.
     private final List<RowReads> rowReads = new ArrayList<>(); // One for each thread.
@@ -93,9 +102,8 @@ final class OpenShards {
             threads.add(new ShardThread(runtime, "braid-shard-" + i));
             rowReads.add(new RowReads(threads.get(i), rowReaders));
         }
-        this.context = new ShardHost.Context(
+        this.context = new ShardContext(
                 replicaConfig,
-                shardId -> flushThreads.get(directories.homeId(shardId)),
                 background,
                 proposer,
                 position -> services.get().following().acked(position),
@@ -105,7 +113,6 @@ final class OpenShards {
                 new StateCounters(),
                 () -> services.get().moves(),
                 moveReaders,
-                new ExpiryKeys(),
                 () -> keyPolicy,
                 new ErasureIndex());
     }
@@ -114,7 +121,11 @@ final class OpenShards {
         keyPolicy = policy;
     }
 
-    ShardHost.Context context() {
+    ExpiryKeys expiryKeys() {
+        return expiryKeys;
+    }
+
+    ShardContext context() {
         return context;
     }
 
@@ -169,7 +180,14 @@ final class OpenShards {
         }
         SharedLog log = directories.open(shardId);
         ShardThread thread = threadOf(shardId);
-        ShardHost host = new ShardHost(shardId, log, thread, rowReads.get(threads.indexOf(thread)), context);
+        ShardHost host = new ShardHost(
+                shardId,
+                log,
+                thread,
+                rowReads.get(threads.indexOf(thread)),
+                flushThreads.get(directories.homeId(shardId)),
+                expiryKeys,
+                context);
         hosts.put(shardId, host);
         thread.submitBlocking(nowMs -> thread.add(host));
         return host;

@@ -1,5 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.ShardSnapshots;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,7 @@ public final class PartitionReads<T> {
     /** Requests the snapshot of one partition. Runs with exclusive access to its shard. */
     @FunctionalInterface
     public interface Capture<T> {
-        void capture(Shards.Snapshots snapshots, T partition, ColdPartitions cold);
+        void capture(ShardSnapshots snapshots, T partition, ColdPartitions cold);
     }
 
     private record OfShard<T>(List<T> partitions, ColdPartitions cold) {}

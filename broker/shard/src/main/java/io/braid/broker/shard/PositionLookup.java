@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.table.PartitionState;
@@ -14,9 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One query for the positions of mirrored partitions. The shard thread reads the cached partitions, and a reader thread
- * then reads the others from the runs, as for {@link ColdPartitions}. Used by one thread at a time.
+ * then reads the others from the runs, as for {@code ColdPartitions}. Used by one thread at a time.
  */
-final class PositionLookup extends ShardComponent {
+final class PositionLookup extends ShardComponent<ShardHost> {
     private final List<MirrorShardAccess.Partition> partitions;
     private final Consumer<MirrorShardAccess.Result<CopyPosition>> response;
     private final CopyPosition[] positions;

@@ -1,5 +1,8 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.LoadQueue;
+import io.braid.broker.shard.component.ShardComponent;
+import io.braid.broker.shard.read.FetchNotifier;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.ReplicaLog;
@@ -27,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * behind, entries are dropped and fetched again after a backoff. The commit LSN of such a response still applies,
  * because the flush may be waiting for it.
  */
-final class ReplicaFollowing extends ShardComponent {
+final class ReplicaFollowing extends ShardComponent<ShardHost> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFollowing.class);
 
     private final FetchNotifier notifier;

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.log.disk.SegmentDeletedException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * without further messages between the leader session and the shard. Owned by the shard thread; entries are read on
  * other threads.
  */
-final class ReplicaServing extends ShardComponent {
+final class ReplicaServing extends ShardComponent<ShardHost> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaServing.class);
 
     /** The maximum number of attempts for a read that fails because of segment deletion or log truncation. */

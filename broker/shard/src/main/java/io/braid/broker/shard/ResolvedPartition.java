@@ -1,15 +1,20 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.broker.shard.retention.LogStartCallback;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
 import io.braid.log.config.Durability;
 import io.braid.log.read.PartitionProducers;
 import java.nio.ByteBuffer;
@@ -111,7 +116,7 @@ public class ResolvedPartition {
 
     /** Like {@link #takeStored}, for a reader that passes the records to a client. It gets no erased ones. */
     public final void takeVisible(
-            Shards.Snapshots shard,
+            ShardSnapshots shard,
             int clientLeaderEpoch,
             boolean fromFollower,
             FetchInterest interest,
@@ -129,9 +134,9 @@ public class ResolvedPartition {
                         : receiver);
     }
 
-    /** Like {@link Shards.Snapshots#take}, with the epochs that clients see. A view stores nothing, so it appears empty. */
+    /** Like {@link ShardSnapshots#take}, with the epochs that clients see. A view stores nothing, so it appears empty. */
     public final void takeStored(
-            Shards.Snapshots shard,
+            ShardSnapshots shard,
             int clientLeaderEpoch,
             boolean fromFollower,
             FetchInterest interest,
@@ -152,8 +157,8 @@ public class ResolvedPartition {
         }
     }
 
-    /** See {@link Shards.Snapshots#producers}. */
-    public final Optional<PartitionProducers> producers(Shards.Snapshots shard) {
+    /** See {@link ShardSnapshots#producers}. */
+    public final Optional<PartitionProducers> producers(ShardSnapshots shard) {
         return shard.producers(topicId, storedAs());
     }
 
@@ -168,7 +173,7 @@ public class ResolvedPartition {
     }
 
     /** See {@link Shards#moveLogStart}. */
-    public final void moveLogStart(Shards shards, long newLogStart, Shards.LogStartCallback response) {
+    public final void moveLogStart(Shards shards, long newLogStart, LogStartCallback response) {
         shards.moveLogStart(shardId, topicId, storedAs(), newLogStart, response);
     }
 

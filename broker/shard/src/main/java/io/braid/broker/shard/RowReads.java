@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardMessage;
 import io.braid.log.table.RowPrefetch;
 import java.util.ArrayList;
 import java.util.List;

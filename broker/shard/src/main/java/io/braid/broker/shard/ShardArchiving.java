@@ -1,11 +1,12 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.log.archive.Leader;
 import io.braid.log.remote.ObjectName;
 import java.io.IOException;
 
 /** Drives the archive of a shard's log, and appends its entries through the replica. Owned by the shard thread. */
-public final class ShardArchiving extends ShardComponent {
+public final class ShardArchiving extends ShardComponent<ShardHost> {
     /** A busy shard is maintained after every append, which is far more often than the archive needs. */
     private static final long POLL_INTERVAL_MS = 5;
 

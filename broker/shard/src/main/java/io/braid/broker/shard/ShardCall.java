@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardMessage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 

@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.shard.read.PartitionChanges;
 import io.braid.log.table.TableSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,11 +12,6 @@ import java.util.concurrent.CompletableFuture;
  * everything that earlier leaders committed.
  */
 public final class ShardChanges {
-    /** A topic id and a partition. */
-    public record PartitionId(long idMsb, long idLsb, int partition) {}
-
-    /** The changes of a shard, and the leader epoch in which they were read. */
-    public record Changes(int leaderEpoch, ChangeJournal.Page<PartitionId> page) {}
 
     private final OpenShards open;
 
@@ -24,7 +20,7 @@ public final class ShardChanges {
     }
 
     /** Returns the partitions whose high watermark or log start offset has moved after a cursor. */
-    public CompletableFuture<Optional<Changes>> changes(int shardId, ChangeJournal.Read read) {
+    public CompletableFuture<Optional<PartitionChanges>> changes(int shardId, ChangeJournal.Read read) {
         return open.query(shardId, host -> host.reads().changes(read));
     }
 

@@ -1,36 +1,44 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operator.ShardStatus;
+import io.braid.broker.shard.append.AppendHost;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.append.ClosedTopics;
+import io.braid.broker.shard.append.EpochResumption;
+import io.braid.broker.shard.append.ShardAppends;
+import io.braid.broker.shard.append.TransactionParticipant;
+import io.braid.broker.shard.component.ShardContext;
+import io.braid.broker.shard.component.ShardMessage;
+import io.braid.broker.shard.erasure.ErasedOffsets;
+import io.braid.broker.shard.read.FetchNotifier;
+import io.braid.broker.shard.read.ShardReads;
+import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
-import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.transaction.TransactionJoins;
-import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.broker.shard.retention.DeletedTopicSweep;
+import io.braid.broker.shard.retention.ExpiryKeys;
+import io.braid.broker.shard.retention.FollowedDeletions;
+import io.braid.broker.shard.retention.ShardDeletions;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.entry.RunRows;
-import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -48,33 +56,11 @@ import org.slf4j.event.Level;
  * {@link ShardReplication}. A log failure takes only this shard offline. So does an unexpected exception, after which
  * {@link ShardRebuilds} recovers the shard from its files.
  */
-final class ShardHost {
+public final class ShardHost implements AppendHost {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
 
     /** The number of uncommitted LSNs up to which an event loop may commit them. */
     private static final long MAX_INLINE_COMMIT = 1024;
-
-    /** The dependencies that all hosts of a thread share. */
-    record Context(
-            ReplicaConfig config,
-            IntFunction<FlushThread> flushThreads,
-            Executor background,
-            InSyncProposer proposer,
-            Consumer<FollowerPosition> acked,
-            ShardEvents events,
-            TransactionJoins transactions,
-            OpenTransactionLimit transactionLimit,
-            StateCounters counters,
-            Supplier<MoveEnvironment> moves,
-            Executor moveReaders,
-            ExpiryKeys expiryKeys,
-            Supplier<KeyIndexPolicy> keyPolicy,
-            ErasureIndex erasures) {
-        /** Returns this broker's latest image, which is as new as any image that has validated an append. */
-        ClusterImage image() {
-            return moves.get().image();
-        }
-    }
 
     private final int shardId;
     private final SharedLog log;
@@ -100,7 +86,7 @@ final class ShardHost {
     private final GroupFlush flush;
     private final FollowerWakeups wakeups;
     private final ShardThread thread;
-    private final Context context;
+    private final ShardContext context;
 
     /** The calls that did not respond immediately. */
     private final ArrayDeque<ShardCall<?>> calls = new ArrayDeque<>(0);
@@ -113,7 +99,14 @@ final class ShardHost {
     private volatile boolean defective;
     private volatile boolean awaitsRebuild;
 
-    ShardHost(int shardId, SharedLog log, ShardThread thread, RowReads rowReads, Context context) {
+    ShardHost(
+            int shardId,
+            SharedLog log,
+            ShardThread thread,
+            RowReads rowReads,
+            FlushThread flushThread,
+            ExpiryKeys expiryKeys,
+            ShardContext context) {
         this.shardId = shardId;
         this.log = log;
         this.thread = thread;
@@ -127,12 +120,12 @@ final class ShardHost {
         this.openTransactions = context.transactionLimit().open();
         replica.limitTransactions(openTransactions);
         this.transactions = new TransactionParticipant(this);
-        FollowedDeletions followed = new FollowedDeletions(this);
-        this.deletions = new ShardDeletions(this, followed);
-        this.sweep = new DeletedTopicSweep(this);
+        FollowedDeletions followed = new FollowedDeletions(this, expiryKeys);
+        this.deletions = new ShardDeletions(this, followed, row -> moves().isInTransit(row));
+        this.sweep = new DeletedTopicSweep(this, deletions);
         this.closed = new ClosedTopics(this);
         this.copies = new CopiedPartitions(this);
-        this.flush = new GroupFlush(this);
+        this.flush = new GroupFlush(this, flushThread);
         this.moves = new ShardMoves(this, followed, flush);
         replica.useRules(moves, copies, new ErasedOffsets(context.erasures(), log, replica));
         this.appends = new ShardAppends(this, followed);
@@ -146,7 +139,8 @@ final class ShardHost {
         log.rowUsers(row -> !replica.holds(row) && !appends.pins(row));
     }
 
-    int shardId() {
+    @Override
+    public int shardId() {
         return shardId;
     }
 
@@ -154,8 +148,8 @@ final class ShardHost {
         return thread;
     }
 
-    /** Runs a step on the shard thread, passing the time in milliseconds; see {@link ShardThread#submitBlocking}. */
-    void submit(LongConsumer step) {
+    @Override
+    public void submit(LongConsumer step) {
         thread.submitBlocking(nowMs -> run((host, atMs) -> step.accept(atMs), nowMs));
     }
 
@@ -198,20 +192,23 @@ final class ShardHost {
         return defective;
     }
 
-    SharedLog log() {
+    @Override
+    public SharedLog log() {
         return log;
     }
 
-    Context context() {
+    @Override
+    public ShardContext context() {
         return context;
     }
 
-    ShardReplica replica() {
+    @Override
+    public ShardReplica replica() {
         return replica;
     }
 
-    /** See {@link RowReads#read}. */
-    void readRows(RowPrefetch rows, ShardMessage then) {
+    @Override
+    public void readRows(RowPrefetch rows, ShardMessage then) {
         rowReads.read(rows, nowMs -> run((host, atMs) -> then.run(atMs), nowMs));
     }
 
@@ -219,12 +216,13 @@ final class ShardHost {
         return rowReads;
     }
 
-    /** Other threads may use the result only for {@link ShardAppends#onAppendDropped}. */
-    ShardAppends appends() {
+    @Override
+    public ShardAppends appends() {
         return appends;
     }
 
-    ShardReads reads() {
+    @Override
+    public ShardReads reads() {
         return reads;
     }
 
@@ -246,7 +244,8 @@ final class ShardHost {
         return following;
     }
 
-    TransactionParticipant transactions() {
+    @Override
+    public TransactionParticipant transactions() {
         return transactions;
     }
 
@@ -254,7 +253,7 @@ final class ShardHost {
         return deletions;
     }
 
-    DeletedTopicSweep sweep() {
+    public DeletedTopicSweep sweep() {
         return sweep;
     }
 
@@ -262,26 +261,33 @@ final class ShardHost {
         return archive;
     }
 
+    @Override
+    public CopyStaging staging() {
+        return copies.staging();
+    }
+
     CopiedPartitions copies() {
         return copies;
     }
 
-    ShardMoves moves() {
+    @Override
+    public ShardMoves moves() {
         return moves;
     }
 
-    ClosedTopics closed() {
+    @Override
+    public ClosedTopics closed() {
         return closed;
     }
 
     /** Ends the fetches of topics that were deleted from the metadata and, on the leader, deletes their data. */
-    void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
+    public void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
         notifier.onTopicsDeleted(topics);
         deletions.deleteTopics(topics.iterator(), nowMs);
     }
 
-    /** Returns whether the log has failed or is about to be replaced, and so allows no more reads or appends. */
-    boolean offline() {
+    @Override
+    public boolean offline() {
         return offline;
     }
 
@@ -337,7 +343,7 @@ final class ShardHost {
      *
      * @return whether this leader continues in the same epoch
      */
-    boolean assignAfter(Optional<ShardHost> previous, ShardAssignment assignment, long nowMs) {
+    public boolean assignAfter(Optional<ShardHost> previous, ShardAssignment assignment, long nowMs) {
         boolean continues = previous.isPresent() && resumption.inherit(previous.get().resumption, assignment);
         previous.ifPresent(host -> moves.inherit(host.moves));
         assign(assignment, nowMs);
@@ -348,7 +354,7 @@ final class ShardHost {
     }
 
     /** Returns whether the shard is offline for a reason that recovery fixes, and may be reopened now. Any thread. */
-    boolean awaitsRebuild() {
+    public boolean awaitsRebuild() {
         return awaitsRebuild;
     }
 
@@ -385,8 +391,8 @@ final class ShardHost {
         followers.serveWaiting();
     }
 
-    /** Returns the leader epoch, or -1 if this broker does not lead the shard or its log is offline. */
-    int leaderEpoch() {
+    @Override
+    public int leaderEpoch() {
         return !offline && replica.leads() ? replica.leaderEpoch() : -1;
     }
 
@@ -402,8 +408,8 @@ final class ShardHost {
                 problem);
     }
 
-    /** Runs a step once the rows that it requests are cached, possibly immediately. Keeps no order with other work. */
-    void afterLoading(Consumer<RowPrefetch> request, LongConsumer step, long nowMs) {
+    @Override
+    public void afterLoading(Consumer<RowPrefetch> request, LongConsumer step, long nowMs) {
         RowPrefetch rows = log.prefetch();
         if (!offline) {
             request.accept(rows);
@@ -550,24 +556,25 @@ final class ShardHost {
         }
     }
 
-    /** Appends the accepted batches that are not in the log yet. */
-    void appendPending(long nowMs) {
+    @Override
+    public void appendPending(long nowMs) {
         appends.appendPending(nowMs);
     }
 
-    /** Reports NONE once the entries below the LSN are committed, or an error if the outcome is unknown. */
-    void whenCommitted(long lsn, Consumer<Errors> response) {
+    @Override
+    public void whenCommitted(long lsn, Consumer<Errors> response) {
         appends.whenCommitted(lsn, Long.MAX_VALUE, response);
     }
 
-    void onBatchesAppended(int batches, long records, long bytes) {
+    @Override
+    public void onBatchesAppended(int batches, long records, long bytes) {
         withdrawal.onAppended();
         context.events().appended(batches, records, bytes);
         flush.request();
     }
 
-    /** Withdraws from the ISR if the disk is full. Any other failure takes the shard offline. */
-    void onAppendFailed(Exception failure, long nowMs) {
+    @Override
+    public void onAppendFailed(Exception failure, long nowMs) {
         if (failure instanceof LogFullException) {
             LOG.warn("event=append_refused shard={} reason=\"{}\"", shardId, failure.getMessage());
             onFull(nowMs);
@@ -576,14 +583,8 @@ final class ShardHost {
         }
     }
 
-    /** Appends entries other than clients' batches. */
-    @FunctionalInterface
-    interface ControlAppend {
-        void run() throws IOException;
-    }
-
-    /** Runs an append and returns its failure, if any. A failure other than a full disk takes the shard offline. */
-    Optional<Exception> appendControl(ControlAppend append) {
+    @Override
+    public Optional<Exception> appendControl(ControlAppend append) {
         long lsnBefore = replica.nextLsn();
         try {
             append.run();
@@ -600,8 +601,8 @@ final class ShardHost {
         }
     }
 
-    /** Called after an entry other than a client's batch was appended. */
-    void onControlEntry() {
+    @Override
+    public void onControlEntry() {
         flush.request();
         markDirty();
     }
@@ -756,8 +757,8 @@ final class ShardHost {
         following.dropWaiting();
     }
 
-    /** Makes the thread call {@link #finish} at the end of this poll. */
-    void markDirty() {
+    @Override
+    public void markDirty() {
         if (!dirty) {
             dirty = true;
             thread.markDirty(this);

@@ -1,6 +1,8 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.handler.Futures;
+import io.braid.broker.shard.append.WriteSampler;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.controller.balance.LoadReport;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.LoadReport.Replica;

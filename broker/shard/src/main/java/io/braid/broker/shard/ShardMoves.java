@@ -4,10 +4,15 @@ import io.braid.broker.move.MoveHost;
 import io.braid.broker.move.Mover;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.append.MovingPartitions;
+import io.braid.broker.shard.append.TransactionalWriter;
+import io.braid.broker.shard.component.ShardComponent;
 import io.braid.broker.shard.replica.AppendRule;
 import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.retention.FollowedDeletions;
 import io.braid.image.CopyKey;
 import io.braid.log.SharedLog;
 import io.braid.log.retention.LogStartAdvance;
@@ -33,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Connects a shard to its {@link Mover}, and holds the appends and transaction markers that wait for a handover. An append
  * waits before it joins its transaction, so to everything else it looks like a delayed request. Owned by the shard thread.
  */
-public final class ShardMoves extends ShardComponent implements MoveHost, AppendStage, AppendRule {
+public final class ShardMoves extends ShardComponent<ShardHost> implements MoveHost, MovingPartitions, AppendRule {
     private static final long MAX_END_WAIT_MS = 1_000;
     /** Exceeds the longest backoff between two attempts of a backup. */
     private static final long YIELD_MS = 5_000;
@@ -148,20 +153,20 @@ public final class ShardMoves extends ShardComponent implements MoveHost, Append
         return all;
     }
 
-    /** Runs one of the callbacks once the producer is no longer {@link #isUndecided}, or after a timeout. */
-    void deferEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long nowMs) {
+    @Override
+    public void deferEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long nowMs) {
         ends.add(new WaitingEnd(producerId, retry, giveUp, nowMs + MAX_END_WAIT_MS));
     }
 
-    /** Returns whether a producer's markers must wait for the outcome of a move. */
-    boolean isUndecided(long producerId) {
+    @Override
+    public boolean isUndecided(long producerId) {
         boolean[] found = {false};
         log.transactions().forEachOf(producerId, row -> found[0] |= mayAffect(row) && mover.isUndecided(key(row)));
         return found[0];
     }
 
-    /** Prepares partitions for a coordinator's markers, and returns the rows that receive one. */
-    int[] prepareMarkers(int[] rows, long nowMs) throws IOException {
+    @Override
+    public int[] prepareMarkers(int[] rows, long nowMs) throws IOException {
         int[] marked = Arrays.stream(rows)
                 .filter(row -> !mayAffect(row) || !mover.isIncoming(key(row)))
                 .toArray();

@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.ShardCall.Delivery;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerContact;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -9,7 +10,7 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SegmentRepair;
 import io.braid.log.SharedLog;
 import io.braid.log.copy.LogSnapshot;

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.component.ShardMessage;
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.runtime.Shutdown;

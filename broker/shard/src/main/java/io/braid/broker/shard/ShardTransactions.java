@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.append.TransactionParticipant;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;

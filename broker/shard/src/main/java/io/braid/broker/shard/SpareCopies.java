@@ -1,8 +1,8 @@
 package io.braid.broker.shard;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Location;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Location;
 import io.braid.log.read.PartitionView;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

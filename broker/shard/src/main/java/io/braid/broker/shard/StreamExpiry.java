@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.shard.append.AppendTask;
 import io.braid.broker.shard.replica.ClientAppend;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
-import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocations;
 import io.braid.log.read.ExpectedBatches;
 import java.nio.charset.StandardCharsets;
 

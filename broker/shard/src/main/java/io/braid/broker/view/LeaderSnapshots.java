@@ -1,10 +1,11 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
@@ -26,7 +27,7 @@ public record LeaderSnapshots(Shards shards, Supplier<ClusterImage> image) {
      * @param clientLeaderEpoch the client's leader epoch, or -1 if it sent none
      */
     public void take(
-            Shards.Snapshots shard,
+            ShardSnapshots shard,
             TopicImage topic,
             ResolvedPartition partition,
             int clientLeaderEpoch,

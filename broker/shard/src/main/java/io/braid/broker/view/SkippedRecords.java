@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.shard.read.ReaderTrails;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.read.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.OrderedBatch;

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.SharedLogSnapshot;
-import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.read.SharedLogSnapshot;
+import io.braid.broker.shard.read.ViewMark;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.read.ExpectedBatches;

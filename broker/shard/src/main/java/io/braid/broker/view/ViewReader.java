@@ -1,12 +1,12 @@
 package io.braid.broker.view;
 
-import io.braid.broker.config.ViewRecords;
-import io.braid.broker.shard.ExpiryKeys;
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.config.value.ViewRecords;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.SharedLogSnapshot;
-import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.read.ReaderTrails;
+import io.braid.broker.shard.read.SharedLogSnapshot;
+import io.braid.broker.shard.read.ViewMark;
 import io.braid.broker.shard.replica.LogStarts;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;

@@ -2,9 +2,9 @@ package io.braid.broker.view;
 
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
-import io.braid.image.Relocations;
 import io.braid.image.ViewImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.Relocations;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
 import java.nio.charset.StandardCharsets;

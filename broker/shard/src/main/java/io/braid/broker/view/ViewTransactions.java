@@ -1,11 +1,11 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.HeldPartition;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.HeldPartition;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
+import io.braid.broker.shard.read.SharedLogSnapshot;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.ExpectedBatches;
@@ -138,7 +138,7 @@ final class ViewTransactions {
      */
     long firstHeld(ViewTopics topics, LogOffsets offsets, long otherwise) throws IOException {
         long first = otherwise;
-        for (HeldPartition held : query(Shards.Snapshots::held, () -> {})) {
+        for (HeldPartition held : query(ShardSnapshots::held, () -> {})) {
             if (topics.contains(held.topicIdMsb(), held.topicIdLsb())) {
                 long from = Math.max(
                         held.fromOffset(), topics.firstOffset(held.topicIdMsb(), held.topicIdLsb(), held.storedAs()));
@@ -151,7 +151,7 @@ final class ViewTransactions {
     }
 
     /** @param onFailed runs once the shard has finished with a query whose result was not returned */
-    private <T> T query(Function<Shards.Snapshots, T> question, Runnable onFailed) throws IOException {
+    private <T> T query(Function<ShardSnapshots, T> question, Runnable onFailed) throws IOException {
         CompletableFuture<T> response = new CompletableFuture<>();
         shards.read(
                 shardId,

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.read.SharedLogSnapshot;
 import io.braid.log.read.EpochEnd;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.OffsetAndTimestamp;

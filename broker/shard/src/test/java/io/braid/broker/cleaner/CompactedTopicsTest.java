@@ -2,16 +2,16 @@ package io.braid.broker.cleaner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.ConfigException;
-import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

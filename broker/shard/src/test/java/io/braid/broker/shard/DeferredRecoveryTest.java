@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.LogConfig;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotFile;

@@ -2,6 +2,9 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.component.ShardEvents;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.TestBatches;

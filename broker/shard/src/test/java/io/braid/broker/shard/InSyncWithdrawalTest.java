@@ -6,7 +6,7 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command.AlterShard;
 import io.braid.controller.Command.InSyncReplica;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

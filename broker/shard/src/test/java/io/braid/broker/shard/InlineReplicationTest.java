@@ -2,6 +2,8 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.component.ShardMessage;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.TestBatches;

@@ -1,6 +1,11 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.move.MoveEnvironment;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.component.ShardContext;
+import io.braid.broker.shard.component.ShardEvents;
+import io.braid.broker.shard.component.StateCounters;
+import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
@@ -8,6 +13,7 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.broker.transaction.Joined;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
@@ -36,35 +42,35 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A shard with a real log and a small state budget, whose threads and clock the test runs step by step. */
-final class ManualShard implements AutoCloseable {
-    static final long BUDGET_BYTES = 16 << 10;
+public final class ManualShard implements AutoCloseable {
+    public static final long BUDGET_BYTES = 16 << 10;
 
-    final StateBudget budget = new StateBudget(BUDGET_BYTES);
-    final StateCounters counters = new StateCounters();
-    final OpenTransactionLimit transactionLimit = new OpenTransactionLimit();
+    public final StateBudget budget = new StateBudget(BUDGET_BYTES);
+    public final StateCounters counters = new StateCounters();
+    public final OpenTransactionLimit transactionLimit = new OpenTransactionLimit();
     final ErasureIndex erasures = new ErasureIndex();
-    final List<Runnable> reads = new ArrayList<>();
-    final ArrayDeque<Runnable> background = new ArrayDeque<>();
+    public final List<Runnable> reads = new ArrayList<>();
+    public final ArrayDeque<Runnable> background = new ArrayDeque<>();
     final ShardThread thread = new ShardThread(TestClocks.steady(() -> 0), "manual");
     /** Never started; see {@link #fsync}. */
     final FlushThread flusher;
 
-    final int brokerId;
+    public final int brokerId;
     private final MoveEnvironment moves;
     private final Path path;
     private final LogDirectory directory;
-    ShardHost host;
-    boolean diskFull;
-    long nowMs = 1_700_000_000_000L;
+    public ShardHost host;
+    public boolean diskFull;
+    public long nowMs = 1_700_000_000_000L;
 
     /** The stamp with which the coordinator responds to joins. */
-    long stamp = 1;
+    public long stamp = 1;
 
-    ManualShard(Path parent, int brokerId) throws Exception {
+    public ManualShard(Path parent, int brokerId) throws Exception {
         this(parent, brokerId, new WithoutMoves());
     }
 
-    ManualShard(Path parent, int brokerId, MoveEnvironment moves) throws Exception {
+    public ManualShard(Path parent, int brokerId, MoveEnvironment moves) throws Exception {
         this.moves = moves;
         this.brokerId = brokerId;
         this.path = Files.createDirectories(parent.resolve("broker-" + brokerId));
@@ -87,9 +93,10 @@ final class ManualShard implements AutoCloseable {
                 directory.open(0),
                 thread,
                 new RowReads(thread, reads::add),
-                new ShardHost.Context(
+                flusher,
+                new ExpiryKeys(),
+                new ShardContext(
                         new ReplicaConfig(brokerId, FlushMode.REPLICATED, Long.MAX_VALUE / 2),
-                        shardId -> flusher,
                         background::add,
                         command -> new CompletableFuture<>(),
                         position -> {},
@@ -99,14 +106,13 @@ final class ManualShard implements AutoCloseable {
                         counters,
                         () -> moves,
                         reads::add,
-                        new ExpiryKeys(),
                         () -> KeyIndexPolicy.NONE,
                         erasures));
         thread.add(host);
     }
 
     /** Closes the log and opens it with an empty cache. Returns the previous host. */
-    ShardHost reopen() throws IOException {
+    public ShardHost reopen() throws IOException {
         ShardHost previous = host;
         settle();
         thread.remove(previous);
@@ -117,7 +123,7 @@ final class ManualShard implements AutoCloseable {
     }
 
     /** Returns an assignment in which all replicas are in sync. */
-    static ShardAssignment assignment(int leader, int epoch, Integer... replicas) {
+    public static ShardAssignment assignment(int leader, int epoch, Integer... replicas) {
         return new ShardAssignment(
                 0,
                 leader,
@@ -132,12 +138,12 @@ final class ManualShard implements AutoCloseable {
                 -1);
     }
 
-    void assign(ShardAssignment assignment) {
+    public void assign(ShardAssignment assignment) {
         host.assign(assignment, nowMs);
         poll();
     }
 
-    SharedLog log() {
+    public SharedLog log() {
         return host.log();
     }
 
@@ -147,18 +153,18 @@ final class ManualShard implements AutoCloseable {
     }
 
     /** Runs the shard thread until it is idle. */
-    void poll() {
+    public void poll() {
         while (thread.poll(nowMs) > 0) {}
     }
 
-    void advance(long ms) {
+    public void advance(long ms) {
         nowMs += ms;
         poll();
         poll(); // Timers run last, and may leave work.
     }
 
     /** Runs all threads until they are idle, without advancing the clock. */
-    void settle() {
+    public void settle() {
         for (poll(); !reads.isEmpty() || !background.isEmpty(); poll()) {
             (reads.isEmpty() ? background.remove() : reads.remove(0)).run();
         }
@@ -171,25 +177,25 @@ final class ManualShard implements AutoCloseable {
         settle();
     }
 
-    CompletableFuture<Void> append(PartitionAppend... batches) {
+    public CompletableFuture<Void> append(PartitionAppend... batches) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         submit(new AppendTask(List.of(batches), false, () -> done.complete(null)));
         return done;
     }
 
-    void submit(AppendTask task) {
+    public void submit(AppendTask task) {
         thread.submit(atMs -> host.appends().add(task, atMs));
     }
 
     /** Returns the first batch of the test producer for each of some partitions. */
-    static PartitionAppend[] firstBatches(int partitions) {
+    public static PartitionAppend[] firstBatches(int partitions) {
         return IntStream.range(0, partitions)
                 .mapToObj(partition -> TestBatches.sequenced(partition, 0, 1, 0))
                 .toArray(PartitionAppend[]::new);
     }
 
     /** Sends a fetch to a leader, and submits the response to this follower's thread. */
-    CompletableFuture<FollowerPosition> fetchFrom(ManualShard leader) {
+    public CompletableFuture<FollowerPosition> fetchFrom(ManualShard leader) {
         CompletableFuture<FetchResult> response = new CompletableFuture<>();
         leader.host
                 .followers()
@@ -216,7 +222,7 @@ final class ManualShard implements AutoCloseable {
         }
     }
 
-    void corruptRuns() throws IOException {
+    public void corruptRuns() throws IOException {
         corruptRuns(path);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.TestBatches;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.braid.broker.shard.TwoBrokers.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.peer.DeletionOwner;
+import io.braid.broker.shard.append.AppendTask;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command;

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.shard.component.ShardMessage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;

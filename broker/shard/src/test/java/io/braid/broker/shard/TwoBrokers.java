@@ -3,6 +3,11 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.component.ShardEvents;
+import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -11,11 +16,11 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.broker.transaction.Joined;
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
-import io.braid.image.ShardImage;
+import io.braid.controller.state.LocalController;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
@@ -42,8 +47,8 @@ import org.awaitility.core.ConditionFactory;
  * The shards of two brokers, one of which leads, with real logs and threads. Fetches and responses pass between them
  * only when the test delivers them. Owned by the test thread.
  */
-final class TwoBrokers implements AutoCloseable {
-    static final long TIMEOUT_S = 60;
+public final class TwoBrokers implements AutoCloseable {
+    public static final long TIMEOUT_S = 60;
     static final ConditionFactory WAIT = await().pollInSameThread()
             .pollDelay(Duration.ZERO)
             .pollInterval(Duration.ofMillis(1))
@@ -56,22 +61,22 @@ final class TwoBrokers implements AutoCloseable {
 
     private final Path dir;
     final AtomicLong skippedMs = new AtomicLong();
-    final LocalController controller = new LocalController();
+    public final LocalController controller = new LocalController();
     private final List<LogDirectory> directories = new ArrayList<>();
     final long[] brokerEpochs = new long[4];
     final List<String> followed = new CopyOnWriteArrayList<>();
-    Shards leader;
-    Shards follower;
-    int shard;
+    public Shards leader;
+    public Shards follower;
+    public int shard;
 
     /** The source of sealed segments for brokers that are reopened. */
     SegmentStore segments = SegmentStore.LOCAL;
 
-    volatile CompletableFuture<Joined> joined =
+    public volatile CompletableFuture<Joined> joined =
             CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
     private final int firstFollowerId;
 
-    TwoBrokers(Path dir) throws Exception {
+    public TwoBrokers(Path dir) throws Exception {
         this.dir = dir;
         controller.apply(new Command.CreateCluster("test", MetadataVersion.LATEST));
         Shards[] shards = new Shards[3];
@@ -174,12 +179,12 @@ final class TwoBrokers implements AutoCloseable {
         return controller.image().shard(shard).orElseThrow().leader();
     }
 
-    int followerId() {
+    public int followerId() {
         return 3 - leaderId();
     }
 
     /** Makes a broker the preferred leader, and elects it. */
-    void elect(int id) {
+    public void elect(int id) {
         controller.apply(new Command.MoveShards(List.of(new Command.ShardMove(shard, List.of(id, 3 - id)))));
         controller.apply(new Command.ElectLeaders(Command.Election.PREFERRED, List.of(shard)));
         assertThat(leaderId()).isEqualTo(id);
@@ -228,7 +233,7 @@ final class TwoBrokers implements AutoCloseable {
         apply();
     }
 
-    CompletableFuture<PartitionAppend> append(PartitionAppend append) {
+    public CompletableFuture<PartitionAppend> append(PartitionAppend append) {
         return append(leader, append);
     }
 
@@ -260,7 +265,7 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Runs one follower fetch and returns whether it had entries. */
-    boolean replicate() throws Exception {
+    public boolean replicate() throws Exception {
         int id = followerId();
         FetchResult response = serve(position().fetch(id, brokerEpochs[id], 1 << 20), null);
         boolean entries = !response.entries().isEmpty();
@@ -270,7 +275,7 @@ final class TwoBrokers implements AutoCloseable {
         return entries;
     }
 
-    void replicateUntil(CompletableFuture<?> done) throws Exception {
+    public void replicateUntil(CompletableFuture<?> done) throws Exception {
         while (!done.isDone()) {
             replicate();
         }
@@ -287,7 +292,7 @@ final class TwoBrokers implements AutoCloseable {
         return found.get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
-    int partitions(Shards of) throws Exception {
+    public int partitions(Shards of) throws Exception {
         return of.inspect(shard, log -> log.partitions().size())
                 .get(TIMEOUT_S, TimeUnit.SECONDS)
                 .orElseThrow();

@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.broker.transaction.TransactionEnd;
@@ -12,10 +13,10 @@ import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Relocation;
-import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.Relocations;
 import io.braid.log.config.Durability;
 import io.braid.log.config.LogConfig;
 import io.braid.log.state.StateBudget;

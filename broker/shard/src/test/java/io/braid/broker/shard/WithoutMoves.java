@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
 /** The environment of shards whose partitions never move. */
-record WithoutMoves(ClusterImage image, MoveWork work, CarriedState carried) implements MoveEnvironment {
+public record WithoutMoves(ClusterImage image, MoveWork work, CarriedState carried) implements MoveEnvironment {
     WithoutMoves() {
         this(ClusterImage.EMPTY, new MoveWork(), null);
     }

@@ -2,18 +2,18 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.SharedLogSnapshot;
-import io.braid.broker.shard.ViewMark;
-import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.SharedLogSnapshot;
+import io.braid.broker.shard.read.ViewMark;
+import io.braid.broker.shard.read.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;

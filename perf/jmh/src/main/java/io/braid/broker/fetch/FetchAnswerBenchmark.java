@@ -1,10 +1,10 @@
 package io.braid.broker.fetch;
 
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.image.Configs;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.jmh.BenchmarkBatches;
 import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;

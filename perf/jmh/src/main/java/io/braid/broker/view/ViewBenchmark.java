@@ -1,16 +1,16 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.ErasureIndex;
-import io.braid.broker.shard.SharedLogSnapshot;
-import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.erasure.ErasureIndex;
+import io.braid.broker.shard.read.SharedLogSnapshot;
+import io.braid.broker.shard.read.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.jmh.BenchmarkBatches;
 import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;

@@ -2,12 +2,12 @@ package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.FixedSchedule;
 import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.Steps.StepFailed;
 import java.util.ArrayList;

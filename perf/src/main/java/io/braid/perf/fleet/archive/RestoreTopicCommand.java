@@ -1,8 +1,8 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.load.LoadTopics;
 import io.braid.perf.nodes.NodeMetrics;
 import java.io.IOException;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
-import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.load.Feed;
+import io.braid.perf.measure.load.LoadTopics;
+import io.braid.perf.measure.load.ProducerSettings;
 import io.braid.perf.nodes.Steps.StepFailed;
 import java.io.IOException;
 import java.util.ArrayList;

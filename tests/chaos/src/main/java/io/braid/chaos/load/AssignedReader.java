@@ -1,6 +1,6 @@
 package io.braid.chaos.load;
 
-import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.load.LoadConsumer;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 

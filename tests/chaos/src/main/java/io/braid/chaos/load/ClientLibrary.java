@@ -1,11 +1,11 @@
 package io.braid.chaos.load;
 
-import io.braid.perf.measure.BraidLoadConsumer;
-import io.braid.perf.measure.BraidLoadProducer;
-import io.braid.perf.measure.KafkaLoadConsumer;
-import io.braid.perf.measure.KafkaLoadProducer;
-import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.load.BraidLoadConsumer;
+import io.braid.perf.measure.load.BraidLoadProducer;
+import io.braid.perf.measure.load.KafkaLoadConsumer;
+import io.braid.perf.measure.load.KafkaLoadProducer;
+import io.braid.perf.measure.load.LoadConsumer;
+import io.braid.perf.measure.load.LoadProducer;
 import java.time.Duration;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package io.braid.chaos.load;
 import io.braid.chaos.history.Errors;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
-import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.load.LoadConsumer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

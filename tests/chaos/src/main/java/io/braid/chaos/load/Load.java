@@ -2,10 +2,10 @@ package io.braid.chaos.load;
 
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
-import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.Wait;
+import io.braid.perf.measure.load.ClientKind;
+import io.braid.perf.measure.load.LoadConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

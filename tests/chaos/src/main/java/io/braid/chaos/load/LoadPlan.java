@@ -1,6 +1,6 @@
 package io.braid.chaos.load;
 
-import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.load.ClientKind;
 
 /**
  * Parameters of the client load.

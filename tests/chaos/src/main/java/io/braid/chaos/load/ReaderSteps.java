@@ -2,7 +2,7 @@ package io.braid.chaos.load;
 
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
-import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.load.LoadConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.braid.chaos.load;
 
-import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.load.LoadConsumer;
 
 /** Tails partitions with one consumer. It does not restart, so a reader that an error has ended fails to reach the end. */
 abstract class TailReader extends Workload {

@@ -4,7 +4,7 @@ import io.braid.chaos.history.Errors;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
-import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.load.LoadProducer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

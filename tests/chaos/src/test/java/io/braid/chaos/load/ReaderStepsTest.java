@@ -6,7 +6,7 @@ import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.HistoryFormat;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Value;
-import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.load.LoadConsumer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

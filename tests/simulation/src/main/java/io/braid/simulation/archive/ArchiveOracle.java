@@ -1,7 +1,7 @@
 package io.braid.simulation.archive;
 
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.archive.ArchivableLog;
 import io.braid.log.archive.LogArchive;

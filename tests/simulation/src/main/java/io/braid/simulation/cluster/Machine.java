@@ -1,12 +1,12 @@
 package io.braid.simulation.cluster;
 
 import io.braid.broker.BraidNode;
-import io.braid.broker.DescriptorTable;
 import io.braid.broker.NodePlatform;
-import io.braid.broker.NodeStartException;
-import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.resource.DescriptorTable;
+import io.braid.broker.start.NodeStartException;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.SimClock;

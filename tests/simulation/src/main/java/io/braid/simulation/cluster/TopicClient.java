@@ -2,9 +2,9 @@ package io.braid.simulation.cluster;
 
 import io.braid.broker.operations.RequestSender;
 import io.braid.controller.Command;
-import io.braid.controller.Proposal;
-import io.braid.controller.ProposalCodec;
-import io.braid.controller.RequestId;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
+import io.braid.controller.state.RequestId;
 import io.braid.image.TopicImage;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.simulation.SeededRandom;

@@ -39,7 +39,7 @@ final class DurableCommits extends Actor {
                                 call.field("shardId", Integer.class), shard -> new HashSet<>())
                         .add(call.field("log", SharedLog.class)));
         cluster.probes.before(
-                TransactionOracle.SHARD + "TransactionParticipant.appendMarkers",
+                TransactionOracle.SHARD + "append.TransactionParticipant.appendMarkers",
                 (machine, call, result) -> onMarkers(call));
     }
 

@@ -1,7 +1,7 @@
 package io.braid.simulation.coordinators;
 
 import io.braid.broker.coordinator.CheckpointPass;
-import io.braid.broker.group.OffsetStorage;
+import io.braid.broker.group.store.OffsetStorage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
@@ -29,26 +29,26 @@ public final class OffsetWorkload extends Actor implements Workload {
         random = world.random("offsets");
         cluster.set("offsets.retention.check.interval.ms=2000");
         Probes.skip(
-                "io.braid.broker.group.OffsetStorage$Limits.of",
+                "io.braid.broker.group.store.OffsetStorage$Limits.of",
                 new OffsetStorage.Limits(
                         Integer.MAX_VALUE,
                         random.pick(List.of(2, OffsetStorage.HEAP_OFFSETS)),
                         random.pick(List.of(2, OffsetStorage.HEAP_TOPICS)),
                         10));
         // Sweeps measure the lag of further offsets.
-        Probes.around("io.braid.broker.group.GroupStats.count", call -> call.proceedWith(2, 20));
+        Probes.around("io.braid.broker.group.service.GroupStats.count", call -> call.proceedWith(2, 20));
         Probes.around("io.braid.broker.coordinator.LogSnapshotter.onLoaded", call -> {
             Field minRecords = call.self().getClass().getDeclaredField("minRecords");
             minRecords.setAccessible(true);
             minRecords.setLong(call.self(), 50);
             return call.proceed();
         });
-        Probes.after("io.braid.broker.group.CheckpointSchedule.onPassed", call -> {
+        Probes.after("io.braid.broker.group.store.CheckpointSchedule.onPassed", call -> {
             if (call.argument(CheckpointPass.Result.class).checkpoint().isPresent()) {
                 world.tally.count("offset checkpoints on followers");
             }
         });
-        Probes.after("io.braid.broker.group.FollowerCheckpoints$Follower.onFailed", call -> {
+        Probes.after("io.braid.broker.group.service.FollowerCheckpoints$Follower.onFailed", call -> {
             Exception reason = call.argument(Exception.class);
             world.check(
                     reason instanceof IOException

@@ -32,7 +32,7 @@ public final class TransactionBugs {
             bug(
                     "late-write-accepted",
                     "a shard accepts transactional batches that the coordinator rejected",
-                    SHARD + "ProducerJoins.onJoined",
+                    SHARD + "append.ProducerJoins.onJoined",
                     call -> {
                         if (call.argument(Joined.class).error().exception()
                                 instanceof ApplicationRecoverableException) {

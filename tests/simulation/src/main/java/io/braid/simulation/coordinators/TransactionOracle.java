@@ -1,7 +1,7 @@
 package io.braid.simulation.coordinators;
 
-import io.braid.broker.shard.AppendTask;
-import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.append.TransactionalWriter;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.log.SharedLog;
@@ -37,14 +37,14 @@ final class TransactionOracle extends Actor {
                 (machine, call, result) -> stateOf(call).ifPresent(this::onState));
         cluster.probes.after(
                 COORDINATOR + "TransactionCore.onLoaded", (machine, call, result) -> onLoaded(call.self()));
-        cluster.probes.after(SHARD + "TransactionParticipant.stage", (machine, call, result) -> onBatches(call));
-        cluster.probes.after(SHARD + "TransactionParticipant.end", (machine, call, result) -> {
+        cluster.probes.after(SHARD + "append.TransactionParticipant.stage", (machine, call, result) -> onBatches(call));
+        cluster.probes.after(SHARD + "append.TransactionParticipant.end", (machine, call, result) -> {
             TransactionEnd end = call.argument(TransactionEnd.class);
             if (end.stamp() != TransactionEnd.ANY_STAMP) {
                 announced.put(end.producerId(), end);
             }
         });
-        Probes.around("io.braid." + SHARD + "TransactionParticipant.append", this::appendMarkers);
+        Probes.around("io.braid." + SHARD + "append.TransactionParticipant.append", this::appendMarkers);
     }
 
     static Optional<?> stateOf(Probes.Call apply) {

@@ -1,7 +1,7 @@
 package io.braid.simulation.erasure;
 
 import io.braid.broker.archive.point.PointIndex;
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.image.BrokerImage;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionKey;
@@ -34,7 +34,7 @@ public final class ErasureBugs {
                     "fetch-returns-erased-records",
                     "consumers receive erased records until their segment is rewritten",
                     "erasure",
-                    cluster -> Probes.skip("io.braid.broker.shard.ErasureIndex.affects", false)),
+                    cluster -> Probes.skip("io.braid.broker.shard.erasure.ErasureIndex.affects", false)),
             new Bug(
                     "receipt-ignores-brokers",
                     "an erasure completes before the brokers have rewritten their segments",
@@ -60,7 +60,7 @@ public final class ErasureBugs {
                     "an erasure spares the copies that moves have created",
                     "erasure,moves",
                     cluster -> Probes.around(
-                            "io.braid.broker.shard.ErasureIndex.partitionOf",
+                            "io.braid.broker.shard.erasure.ErasureIndex.partitionOf",
                             call -> call.argument(Integer.class) >= PartitionKey.FIRST_MOVED
                                     ? Optional.empty()
                                     : call.proceed())),

@@ -1,6 +1,6 @@
 package io.braid.simulation.faults;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.LogFiles;
 import io.braid.log.inspect.InspectedEntry;

@@ -1,6 +1,6 @@
 package io.braid.simulation.faults;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Actor;

@@ -1,9 +1,9 @@
 package io.braid.simulation.keys;
 
 import io.braid.controller.MetadataVersion;
-import io.braid.image.Relocation;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
@@ -79,7 +79,7 @@ public final class KeyWorkload extends Actor implements Workload {
         audit = new KeyAudit(cluster);
         forceRarePaths(world.random("key paths"));
         cluster.probes.after(
-                "broker.shard.ShardRetention.limit",
+                "broker.shard.retention.ShardRetention.limit",
                 (machine, call, advances) ->
                         ((List<?>) advances).forEach(advance -> onExpired((LogStartAdvance) advance)));
     }

@@ -1,6 +1,6 @@
 package io.braid.simulation.mirror;
 
-import io.braid.broker.group.CommittedOffset;
+import io.braid.broker.group.record.CommittedOffset;
 import io.braid.log.table.LogTables;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Bug;
@@ -29,7 +29,7 @@ public final class MirrorBugs {
                 bug(
                         "foreign-leader-epoch",
                         "a copied group offset keeps the source's leader epoch",
-                        "io.braid.broker.group.CommittedOffset.leaderEpoch",
+                        "io.braid.broker.group.record.CommittedOffset.leaderEpoch",
                         call -> ((CommittedOffset) call.self()).expireMs() == CommittedOffset.COPIED
                                 ? Partitions.SOURCE_EPOCH
                                 : call.proceed()));

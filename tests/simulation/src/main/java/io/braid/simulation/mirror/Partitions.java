@@ -1,8 +1,8 @@
 package io.braid.simulation.mirror;
 
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.fetch.OffsetLookups;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;

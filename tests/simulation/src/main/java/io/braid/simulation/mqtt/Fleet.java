@@ -1,6 +1,6 @@
 package io.braid.simulation.mqtt;
 
-import io.braid.controller.MetadataState;
+import io.braid.controller.state.MetadataState;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.cluster.Actor;
@@ -29,7 +29,7 @@ final class Fleet extends Actor {
     Fleet(Cluster cluster) {
         super(cluster);
         cluster.probes.after(
-                "controller.MetadataState.apply",
+                "controller.state.MetadataState.apply",
                 (machine, call, result) ->
                         onImage(((MetadataState.Applied) result).state().image()));
     }

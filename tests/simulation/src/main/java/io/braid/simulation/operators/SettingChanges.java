@@ -1,13 +1,13 @@
 package io.braid.simulation.operators;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ConfigSource;
-import io.braid.broker.config.ConfigTable;
-import io.braid.broker.config.ConfigType;
-import io.braid.broker.config.GroupKeys;
-import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.RuleKeys;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.GroupKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigTable;
+import io.braid.broker.config.value.ConfigType;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;

@@ -1,6 +1,6 @@
 package io.braid.simulation.operators;
 
-import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.simulation.cluster.Cluster;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.braid.simulation.queues;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.QueueService;
 import io.braid.broker.queue.core.Acquisition;
 import io.braid.broker.share.Acknowledgement;

@@ -1,6 +1,6 @@
 package io.braid.simulation.queues;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.simulation.agent.Probes;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** The planted bugs of queues. */
 public final class QueueBugs {
     private static final String QUEUE = "io.braid.broker.queue.";
-    private static final String SETTINGS = "io.braid.broker.config.QueueSettings.";
+    private static final String SETTINGS = "io.braid.broker.config.key.QueueSettings.";
 
     private QueueBugs() {}
 

@@ -1,6 +1,6 @@
 package io.braid.simulation.queues;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;

@@ -1,7 +1,7 @@
 package io.braid.simulation.raft;
 
-import io.braid.quorum.QuorumConfig;
-import io.braid.quorum.Voter;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.Voter;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

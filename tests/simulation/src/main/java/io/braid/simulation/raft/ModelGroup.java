@@ -1,11 +1,11 @@
 package io.braid.simulation.raft;
 
-import io.braid.quorum.MetadataReplica;
-import io.braid.quorum.MetadataSpace;
-import io.braid.quorum.QuorumConfig;
-import io.braid.quorum.RaftMember;
-import io.braid.quorum.Voter;
 import io.braid.quorum.message.QuorumInfo;
+import io.braid.quorum.raft.MetadataReplica;
+import io.braid.quorum.raft.MetadataSpace;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.RaftMember;
+import io.braid.quorum.raft.Voter;
 import io.braid.simulation.raft.MemberState.Role;
 import java.io.IOException;
 import java.util.ArrayDeque;

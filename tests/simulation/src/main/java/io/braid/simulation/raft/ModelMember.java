@@ -1,16 +1,16 @@
 package io.braid.simulation.raft;
 
 import io.braid.controller.CommandResult;
-import io.braid.controller.Proposal;
-import io.braid.controller.ProposalCodec;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
 import io.braid.image.ClusterImage;
-import io.braid.quorum.MetadataReplica;
-import io.braid.quorum.MetadataSpace;
-import io.braid.quorum.QuorumConfig;
-import io.braid.quorum.RaftDirectory;
-import io.braid.quorum.RaftMember;
-import io.braid.quorum.Voter;
 import io.braid.quorum.message.QuorumInfo;
+import io.braid.quorum.raft.MetadataReplica;
+import io.braid.quorum.raft.MetadataSpace;
+import io.braid.quorum.raft.QuorumConfig;
+import io.braid.quorum.raft.RaftDirectory;
+import io.braid.quorum.raft.RaftMember;
+import io.braid.quorum.raft.Voter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

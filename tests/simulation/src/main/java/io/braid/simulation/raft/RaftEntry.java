@@ -1,6 +1,6 @@
 package io.braid.simulation.raft;
 
-import io.braid.quorum.Voter;
+import io.braid.quorum.raft.Voter;
 import java.util.Comparator;
 import java.util.List;
 

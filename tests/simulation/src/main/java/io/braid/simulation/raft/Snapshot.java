@@ -1,13 +1,13 @@
 package io.braid.simulation.raft;
 
-import io.braid.controller.HeapTopicFiles;
-import io.braid.controller.MetadataState;
-import io.braid.controller.SnapshotCodec;
+import io.braid.controller.state.HeapTopicFiles;
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.DurableFiles;
-import io.braid.quorum.RaftDirectory;
-import io.braid.quorum.SnapshotFiles;
-import io.braid.quorum.TopicStore;
+import io.braid.quorum.raft.RaftDirectory;
+import io.braid.quorum.store.SnapshotFiles;
+import io.braid.quorum.store.TopicStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

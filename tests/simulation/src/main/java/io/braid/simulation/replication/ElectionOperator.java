@@ -5,7 +5,7 @@ import io.braid.broker.shard.replica.LogComparison;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.AdminChanges;

@@ -1,7 +1,7 @@
 package io.braid.simulation.replication;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;

@@ -2,10 +2,10 @@ package io.braid.simulation.replication;
 
 import io.braid.broker.shard.replica.LogComparison;
 import io.braid.controller.Command;
-import io.braid.controller.MetadataState;
-import io.braid.controller.Proposal;
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.Proposal;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
@@ -28,18 +28,18 @@ final class MetadataOracle extends Actor {
         super(cluster);
         this.shards = shards;
         NodeProbes probes = cluster.probes;
-        probes.count("quorum.TopicDirectory.write", "topic files written");
-        probes.count("quorum.TopicDirectory.receive", "topic files received");
-        probes.count("quorum.BrokerMetadata.confirm", "metadata copies compared");
+        probes.count("quorum.store.TopicDirectory.write", "topic files written");
+        probes.count("quorum.store.TopicDirectory.receive", "topic files received");
+        probes.count("quorum.session.BrokerMetadata.confirm", "metadata copies compared");
         probes.after(
-                "controller.MetadataState.apply",
+                "controller.state.MetadataState.apply",
                 (machine, call, result) -> onApplied(
                         machine,
                         ((MetadataState) call.self()).image(),
                         (MetadataState.Applied) result,
                         call.argument(Proposal.class).command()));
         probes.before(
-                "quorum.ImageHolder.advance",
+                "quorum.session.ImageHolder.advance",
                 (machine, call, result) -> checkEqual(machine, call.argument(ClusterImage.class)));
         probes.before("broker.metadata.MetadataHandler.frame", (machine, call, result) -> {
             ClusterImage served = Probes.read(call.arguments()[3], "image", ClusterImage.class);

@@ -1,7 +1,7 @@
 package io.braid.simulation.replication;
 
-import io.braid.broker.shard.AppendTask;
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.append.AppendTask;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
@@ -56,19 +56,19 @@ final class PartitionOracle extends Actor {
             }
         });
         probes.after(
-                "broker.shard.ShardReads.snapshot",
+                "broker.shard.read.ShardReads.snapshot",
                 (machine, call, result) ->
                         onReported(machine, call.self(), call.argument(Integer.class), (PartitionSnapshot) result));
         probes.before(
-                "broker.shard.ParkedAppends.holds",
+                "broker.shard.append.ParkedAppends.holds",
                 (machine, call, result) -> parked(machine).add(call.argument(AppendTask.class)));
         probes.before(
-                "broker.shard.AppendTask.reject",
+                "broker.shard.append.AppendTask.reject",
                 (machine, call, result) -> parked(machine).remove((AppendTask) call.self()));
         probes.before(
-                "broker.shard.LinkAppends.holds", // the stage after ParkedAppends
+                "broker.shard.append.LinkAppends.holds", // the stage after ParkedAppends
                 (machine, call, result) -> onReleased(machine, call.argument(AppendTask.class)));
-        probes.count("broker.shard.ParkedAppends.onLoaded", "appends parked");
+        probes.count("broker.shard.append.ParkedAppends.onLoaded", "appends parked");
     }
 
     private void onBatch(Machine machine, Object applier, int row, ByteBuffer buffer, int at) {

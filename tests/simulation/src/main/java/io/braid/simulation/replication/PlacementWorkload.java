@@ -1,7 +1,7 @@
 package io.braid.simulation.replication;
 
 import io.braid.controller.Command;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Actor;

@@ -5,7 +5,7 @@ import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Bug;
 import java.util.Arrays;
@@ -142,7 +142,7 @@ public final class ReplicationBugs {
                     "parked-append-overtaken",
                     "an append overtakes one to the same partition that waits for its rows",
                     "cold-state",
-                    SHARD + "ParkedAppends.sharesPartition",
+                    SHARD + "append.ParkedAppends.sharesPartition",
                     call -> false),
             bug(
                     "acknowledged-before-append",

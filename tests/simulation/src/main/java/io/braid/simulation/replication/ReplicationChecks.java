@@ -1,7 +1,7 @@
 package io.braid.simulation.replication;
 
 import io.braid.broker.shard.replica.ShardAssignment;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotFile;

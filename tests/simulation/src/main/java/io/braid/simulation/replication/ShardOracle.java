@@ -4,7 +4,7 @@ import io.braid.broker.shard.InSyncWithdrawal;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.config.Durability;
 import io.braid.simulation.agent.Probes;

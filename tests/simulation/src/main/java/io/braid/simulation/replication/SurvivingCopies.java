@@ -1,6 +1,6 @@
 package io.braid.simulation.replication;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.simulation.cluster.Actor;

@@ -86,7 +86,7 @@ public final class Scenarios {
                         controllers.forEach(machine -> machine.disk.heal());
                     },
                     cluster -> Probes.around(
-                            "io.braid.quorum.BrokerSession.isPermanentRejection",
+                            "io.braid.quorum.session.BrokerSession.isPermanentRejection",
                             call -> call.argument(Errors.class) == Errors.KAFKA_STORAGE_ERROR
                                     || (Boolean) call.proceed())),
             new Scenario(

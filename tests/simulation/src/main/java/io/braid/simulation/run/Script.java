@@ -1,7 +1,7 @@
 package io.braid.simulation.run;
 
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;

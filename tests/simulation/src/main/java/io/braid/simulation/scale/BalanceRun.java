@@ -1,11 +1,11 @@
 package io.braid.simulation.scale;
 
-import io.braid.controller.SnapshotCodec;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.Remedy;
 import io.braid.controller.balance.ShardLoad;
-import io.braid.image.ShardImage;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.HashMap;

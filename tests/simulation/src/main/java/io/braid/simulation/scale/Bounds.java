@@ -1,7 +1,7 @@
 package io.braid.simulation.scale;
 
 import io.braid.controller.Limits;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.braid.simulation.scale;
 
 import io.braid.controller.Command;
-import io.braid.controller.LeaderBalance;
 import io.braid.controller.MoveStep;
 import io.braid.controller.balance.AutoBalancer;
 import io.braid.controller.balance.BalancerSettings;
+import io.braid.controller.balance.LeaderBalance;
 import io.braid.controller.balance.LoadReport;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.Remedy;
@@ -12,9 +12,9 @@ import io.braid.controller.balance.Round;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.Location;
-import io.braid.image.Relocation;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.Location;
+import io.braid.image.placement.Relocation;
+import io.braid.image.placement.ShardImage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;

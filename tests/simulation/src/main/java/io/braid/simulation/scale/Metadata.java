@@ -2,10 +2,10 @@ package io.braid.simulation.scale;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.MetadataState;
-import io.braid.controller.Proposal;
-import io.braid.controller.ProposalCodec;
-import io.braid.controller.RequestId;
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.Proposal;
+import io.braid.controller.state.ProposalCodec;
+import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.RecordBatch;

@@ -2,11 +2,11 @@ package io.braid.simulation.scale;
 
 import io.braid.image.ClusterImage;
 import io.braid.quorum.MetadataFeed;
-import io.braid.quorum.MetadataPuller;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.RecordBatch;
 import io.braid.quorum.message.VendorResponse.Leader;
+import io.braid.quorum.session.MetadataPuller;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

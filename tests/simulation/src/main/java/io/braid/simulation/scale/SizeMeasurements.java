@@ -1,14 +1,14 @@
 package io.braid.simulation.scale;
 
 import io.braid.client.routing.RoutingTable;
-import io.braid.controller.MetadataState;
-import io.braid.controller.SnapshotCodec;
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.braid.quorum.SnapshotFiles;
-import io.braid.quorum.TopicStore;
+import io.braid.quorum.store.SnapshotFiles;
+import io.braid.quorum.store.TopicStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.braid.simulation.topics;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;

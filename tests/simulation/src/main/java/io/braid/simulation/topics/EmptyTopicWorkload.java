@@ -36,7 +36,7 @@ public final class EmptyTopicWorkload extends Actor implements Workload {
 
     public EmptyTopicWorkload(Cluster cluster) {
         super(cluster);
-        Probes.after("io.braid.broker.shard.ClosedTopics.close", call -> {
+        Probes.after("io.braid.broker.shard.append.ClosedTopics.close", call -> {
             CompletableFuture<Void> closing = nextClosing;
             nextClosing = new CompletableFuture<>();
             closing.complete(null);

@@ -1,8 +1,8 @@
 package io.braid.simulation.topics;
 
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.simulation.SeededRandom;
@@ -33,7 +33,7 @@ public final class RetentionWorkload extends Actor implements Workload {
 
     public RetentionWorkload(Cluster cluster) {
         super(cluster);
-        cluster.probes.after("broker.shard.ShardRetention.limit", (machine, call, advances) -> {
+        cluster.probes.after("broker.shard.retention.ShardRetention.limit", (machine, call, advances) -> {
             if (expiring != null) {
                 for (Object advance : (List<?>) advances) {
                     onExpired((LogStartAdvance) advance, call.field("replica", ShardReplica.class));

@@ -29,7 +29,7 @@ public final class TopicWorkload extends Actor implements Workload {
     public TopicWorkload(Cluster cluster) {
         super(cluster);
         // Every replica runs retention checks, on the thread that owns its tables.
-        cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
+        cluster.probes.after("broker.shard.retention.ShardRetention.start", (machine, call, result) -> {
             if (verifying) {
                 findDeleted(machine, call.field("log", SharedLog.class).partitions());
             }

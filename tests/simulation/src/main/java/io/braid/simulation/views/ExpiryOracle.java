@@ -1,7 +1,7 @@
 package io.braid.simulation.views;
 
-import io.braid.broker.shard.ExpiryKeys;
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.retention.ExpiryMarks;
@@ -41,12 +41,12 @@ final class ExpiryOracle extends Actor {
     ExpiryOracle(Cluster cluster) {
         super(cluster);
         cluster.probes.before(
-                "broker.shard.ShardDeletions.moveLogStart",
+                "broker.shard.retention.ShardDeletions.moveLogStart",
                 (machine, call, result) -> cluster.image()
                         .topic(call.argument(Uuid.class))
                         .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX) && leads(call))
                         .ifPresent(topic -> onPurge(topic, call)));
-        cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
+        cluster.probes.after("broker.shard.retention.ShardRetention.start", (machine, call, result) -> {
             if (verifying && leads(call)) {
                 marks.put(shardId(call), logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
             }

@@ -62,7 +62,7 @@ public final class ViewWorkload extends Actor implements Workload {
         cluster.probes.after(
                 "broker.handler.ClientSoftware.fetchError",
                 (machine, call, sent) -> notices += sent.equals(call.argument(Short.class)) ? 0 : 1);
-        cluster.probes.after("broker.shard.ReaderTrails.onDeletion", (machine, call, result) -> deletions++);
+        cluster.probes.after("broker.shard.read.ReaderTrails.onDeletion", (machine, call, result) -> deletions++);
         oracle = new ViewOracle(cluster);
         expiry = new ExpiryOracle(cluster);
         lookups = new ViewLookups(cluster, oracle);

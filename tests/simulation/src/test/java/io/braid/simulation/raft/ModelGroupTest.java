@@ -3,8 +3,8 @@ package io.braid.simulation.raft;
 import static io.braid.simulation.raft.TestMembers.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.controller.MetadataState;
-import io.braid.quorum.Voter;
+import io.braid.controller.state.MetadataState;
+import io.braid.quorum.raft.Voter;
 import io.braid.simulation.raft.TestMembers.Member;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.braid.simulation.raft;
 import static io.braid.simulation.raft.TestMembers.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.controller.MetadataState;
-import io.braid.quorum.InitialSnapshot;
-import io.braid.quorum.RaftDirectory;
-import io.braid.quorum.RaftMember;
-import io.braid.quorum.Voter;
+import io.braid.controller.state.MetadataState;
 import io.braid.quorum.message.QuorumInfo;
+import io.braid.quorum.raft.InitialSnapshot;
+import io.braid.quorum.raft.RaftDirectory;
+import io.braid.quorum.raft.RaftMember;
+import io.braid.quorum.raft.Voter;
 import io.braid.simulation.raft.TestMembers.Member;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.braid.broker.archive.backup;
 import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.ShardBackup;
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepResponse;

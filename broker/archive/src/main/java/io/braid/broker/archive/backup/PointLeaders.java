@@ -9,7 +9,7 @@ import io.braid.broker.shard.LogHistory;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.EmptyPools;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.message.ByteReader;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.braid.broker.archive.backup;
 import io.braid.broker.archive.point.ObjectCopy;
 import io.braid.broker.archive.point.PointPins;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;

@@ -1,6 +1,6 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.broker.config.MqttTopicNames;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.controller.ErasureDecisions;

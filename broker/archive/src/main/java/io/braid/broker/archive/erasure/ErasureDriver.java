@@ -11,7 +11,7 @@ import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
 import io.braid.image.Erasures;
 import io.braid.image.MetadataRecord.ErasureProgressed;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import io.braid.log.remote.ShardKeys;

@@ -1,6 +1,6 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.schema.SchemaEncoder;
 import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.registry.ParsedSchemas;

@@ -1,14 +1,14 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.broker.peer.MatchKeysRequest;
 import io.braid.broker.peer.MatchKeysResponse;
-import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.read.ColdPartitions;
+import io.braid.broker.shard.read.PartitionSnapshot;
+import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.entry.EntryRun;
@@ -56,7 +56,7 @@ final class KeyMatches {
             endOffset = end.offset();
         }
 
-        void capture(Shards.Snapshots shard, ColdPartitions cold) {
+        void capture(ShardSnapshots shard, ColdPartitions cold) {
             takeVisible(shard, -1, false, null, cold, taken -> snapshot = taken);
             index = shard.isSettledLeader() ? shard.keyIndex() : null;
         }

@@ -2,8 +2,8 @@ package io.braid.broker.archive.erasure;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.MqttTopicNames;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
 import io.braid.broker.peer.MatchKeysResponse;

@@ -1,7 +1,7 @@
 package io.braid.broker.archive.online;
 
-import io.braid.broker.group.OffsetCommitted;
-import io.braid.broker.group.OffsetReplay;
+import io.braid.broker.group.decision.OffsetReplay;
+import io.braid.broker.group.record.OffsetCommitted;
 import io.braid.broker.peer.RestoreWriteRequest.GroupOffset;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;

@@ -5,7 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.archive.OperatorHandler;
 import io.braid.broker.archive.OperatorHandler.Operation;
 import io.braid.broker.component.Component;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.Scheduler;

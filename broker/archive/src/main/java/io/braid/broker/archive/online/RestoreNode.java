@@ -8,7 +8,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;

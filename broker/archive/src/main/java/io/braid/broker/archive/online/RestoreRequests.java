@@ -1,6 +1,6 @@
 package io.braid.broker.archive.online;
 
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.broker.operator.EndRestoreRequest;
 import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.controller.Command;

@@ -1,6 +1,6 @@
 package io.braid.broker.archive.online;
 
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;

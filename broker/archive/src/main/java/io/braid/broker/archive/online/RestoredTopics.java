@@ -1,8 +1,8 @@
 package io.braid.broker.archive.online;
 
 import io.braid.broker.admin.AdminHandlers;
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.UnsafeValues;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;

@@ -1,8 +1,8 @@
 package io.braid.broker.archive.online;
 
-import io.braid.broker.config.MemoryKeys;
-import io.braid.broker.config.RecordPart;
-import io.braid.broker.config.SubjectStrategy;
+import io.braid.broker.config.MemoryPlan;
+import io.braid.broker.config.key.RecordPart;
+import io.braid.broker.config.value.SubjectStrategy;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.SchemaChange;
@@ -91,7 +91,7 @@ record SchemaRestore(RestoreNode node, TopicSelection selection) {
         CommandResult result = RestoreNode.await(node.metadata()
                 .submit(new Command.AlterSchemas(
                         new SchemaChange.Copy(Optional.empty(), 0, page),
-                        MemoryKeys.schemaQuota(node.config().values(), ""))));
+                        MemoryPlan.schemaQuota(node.config().values(), ""))));
         if (result.error() == Errors.POLICY_VIOLATION) {
             omissions.add("some schemas were not restored: " + result.message());
         } else if (!result.ok()) {

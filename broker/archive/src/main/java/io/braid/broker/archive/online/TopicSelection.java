@@ -1,6 +1,6 @@
 package io.braid.broker.archive.online;
 
-import io.braid.controller.RestoredErasures;
+import io.braid.controller.state.RestoredErasures;
 import io.braid.image.ClusterImage;
 import io.braid.image.Erasure;
 import io.braid.image.Restore;

@@ -2,8 +2,8 @@ package io.braid.broker.archive.point;
 
 import io.braid.broker.operator.BackupResponse;
 import io.braid.controller.MetadataVersion;
-import io.braid.controller.SnapshotCodec;
-import io.braid.controller.TopicFileAccess;
+import io.braid.controller.state.SnapshotCodec;
+import io.braid.controller.state.TopicFileAccess;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;

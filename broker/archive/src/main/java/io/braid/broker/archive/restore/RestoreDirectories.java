@@ -1,8 +1,8 @@
 package io.braid.broker.archive.restore;
 
 import io.braid.broker.config.NodeConfig;
-import io.braid.controller.MetadataState;
-import io.braid.controller.TopicFileAccess;
+import io.braid.controller.state.MetadataState;
+import io.braid.controller.state.TopicFileAccess;
 import io.braid.log.LogDirectory;
 import io.braid.log.LogDirectoryException;
 import io.braid.log.config.LogConfig;
@@ -12,8 +12,8 @@ import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentStore;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.braid.quorum.InitialSnapshot;
-import io.braid.quorum.TopicStore;
+import io.braid.quorum.raft.InitialSnapshot;
+import io.braid.quorum.store.TopicStore;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

@@ -6,7 +6,7 @@ import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.broker.peer.StorageReport;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.braid.broker.archive.store;
 
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.braid.broker.archive.store;
 
 import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.log.store.DirectoryStore;
 import io.braid.log.store.InterceptingStore;
 import io.braid.log.store.ObjectStore;

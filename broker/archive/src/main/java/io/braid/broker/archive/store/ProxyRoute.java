@@ -1,6 +1,6 @@
 package io.braid.broker.archive.store;
 
-import io.braid.broker.config.ProxyUrl;
+import io.braid.broker.config.value.ProxyUrl;
 import io.netty.util.NetUtil;
 import java.math.BigInteger;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.braid.broker.archive.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.broker.config.ProxyUrl;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.config.value.ProxyUrl;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;

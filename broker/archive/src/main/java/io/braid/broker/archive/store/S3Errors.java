@@ -1,7 +1,7 @@
 package io.braid.broker.archive.store;
 
-import io.braid.broker.config.RemoteStorageKeys;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreException.Kind;
 import java.io.IOException;

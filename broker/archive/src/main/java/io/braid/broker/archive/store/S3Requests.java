@@ -1,8 +1,8 @@
 package io.braid.broker.archive.store;
 
-import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.key.RemoteStorageKeys;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreException.Kind;
 import io.braid.protocol.limit.RetryDelay;

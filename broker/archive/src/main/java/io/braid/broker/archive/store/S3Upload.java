@@ -1,6 +1,6 @@
 package io.braid.broker.archive.store;
 
-import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.BufferedInputStream;

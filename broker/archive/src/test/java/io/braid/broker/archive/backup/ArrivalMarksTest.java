@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.LogHistory;
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
+import io.braid.controller.state.LocalController;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;

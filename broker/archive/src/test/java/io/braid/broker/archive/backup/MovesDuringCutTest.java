@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
 import io.braid.log.table.PartitionKey;
 import java.util.List;
 import java.util.Map;

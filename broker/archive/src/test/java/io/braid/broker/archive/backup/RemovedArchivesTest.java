@@ -9,7 +9,7 @@ import io.braid.broker.archive.point.ShardBackup;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.MemoryStore;

@@ -7,7 +7,7 @@ import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.operator.Receipts;
 import io.braid.broker.peer.CheckErasuresResponse.Finding;
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.TopicScope;

@@ -3,7 +3,7 @@ package io.braid.broker.archive.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.log.store.ObjectStore;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static io.braid.broker.archive.store.StoreContract.failure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.broker.tls.CertificateAuthority;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException.Kind;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.config.StoreUrl;
+import io.braid.broker.config.value.StoreUrl;
 import io.braid.log.store.StoreException;
 import java.net.ConnectException;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.peer.ReplicationApis;

@@ -1,9 +1,9 @@
 package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.group.GroupService;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
+import io.braid.broker.group.service.GroupCoordinator;
+import io.braid.broker.group.service.GroupService;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.share.QueueStateTopic;

@@ -2,9 +2,9 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupMembersPage;
-import io.braid.broker.group.GroupService;
-import io.braid.broker.group.MemberAssignment;
+import io.braid.broker.group.page.GroupMembersPage;
+import io.braid.broker.group.page.MemberAssignment;
+import io.braid.broker.group.service.GroupService;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;

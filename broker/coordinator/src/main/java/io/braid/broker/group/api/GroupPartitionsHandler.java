@@ -2,12 +2,12 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupPartitionsPage;
-import io.braid.broker.group.GroupPartitionsPage.Committed;
-import io.braid.broker.group.GroupService;
-import io.braid.broker.group.GroupWindow;
-import io.braid.broker.group.GroupWindow.Row;
-import io.braid.broker.group.PartitionEnds;
+import io.braid.broker.group.page.GroupPartitionsPage;
+import io.braid.broker.group.page.GroupPartitionsPage.Committed;
+import io.braid.broker.group.page.GroupWindow;
+import io.braid.broker.group.page.GroupWindow.Row;
+import io.braid.broker.group.page.PartitionEnds;
+import io.braid.broker.group.service.GroupService;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.peer.PartitionEnd;

@@ -2,7 +2,7 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;

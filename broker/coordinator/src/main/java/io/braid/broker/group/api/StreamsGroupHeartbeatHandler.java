@@ -2,8 +2,8 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.group.streams.CheckedHeartbeat;
 import io.braid.broker.group.streams.StreamsProtocol;
 import io.braid.broker.handler.RespondingHandler;

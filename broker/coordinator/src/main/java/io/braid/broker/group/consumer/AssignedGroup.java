@@ -2,13 +2,13 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ConsumerGroup;
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.Group;
-import io.braid.broker.group.GroupRecord;
-import io.braid.broker.group.MemberAssignment;
-import io.braid.broker.group.RecordType;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.page.MemberAssignment;
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.GroupRecord;
+import io.braid.broker.group.record.RecordType;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;

@@ -1,13 +1,13 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.ClassicMember;
-import io.braid.broker.group.ClassicProtocol;
 import io.braid.broker.group.ClassicResponses;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.MemberSubscription.Classic;
+import io.braid.broker.group.record.ClassicProtocol;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.config.BrokerConfigs;
-import io.braid.broker.config.ConfigValues;
-import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.key.CoordinatorKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.group.GroupProtocols;
 import io.braid.image.ClusterImage;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.RecordType;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.record.RecordType;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.ArrayList;

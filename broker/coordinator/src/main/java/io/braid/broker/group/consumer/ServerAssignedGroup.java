@@ -1,9 +1,9 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
-import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.controller.Limits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;

@@ -4,7 +4,7 @@ import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
 import io.braid.broker.group.consumer.TopicClass;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
-import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignedGroup;
 import io.braid.broker.group.consumer.AssignmentRun;
 import io.braid.broker.group.consumer.GroupSettings;
 import io.braid.broker.group.consumer.Member;
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.controller.Limits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;

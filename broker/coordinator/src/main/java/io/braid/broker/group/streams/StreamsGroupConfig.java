@@ -1,9 +1,9 @@
 package io.braid.broker.group.streams;
 
 import io.braid.broker.config.BrokerConfigs;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DynamicConfigs;
-import io.braid.broker.config.StreamsGroupKeys;
+import io.braid.broker.config.key.StreamsGroupKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.consumer.GroupSettings;
 import io.braid.broker.group.consumer.RecordTypes;

@@ -1,6 +1,6 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.RecordType;
+import io.braid.broker.group.record.RecordType;
 
 /**
  * The record types that only streams groups have.

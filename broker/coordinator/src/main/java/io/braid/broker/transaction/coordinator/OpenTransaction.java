@@ -3,7 +3,7 @@ package io.braid.broker.transaction.coordinator;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.transaction.Participant;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.limit.RetryDelay;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -13,7 +13,7 @@ import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.transaction.TransactionEnd;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.function.LongSupplier;
 
 /**

@@ -1,8 +1,8 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.StrictestDurability;
-import io.braid.broker.config.TransactionKeys;
+import io.braid.broker.config.key.TransactionKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
@@ -28,8 +28,8 @@ import io.braid.broker.transaction.TransactionalShards;
 import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import java.time.Duration;
 import java.util.List;

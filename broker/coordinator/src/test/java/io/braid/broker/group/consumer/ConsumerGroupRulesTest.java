@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.TopicAccess;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.record.GroupRecord;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Collections;
 import java.util.HashSet;

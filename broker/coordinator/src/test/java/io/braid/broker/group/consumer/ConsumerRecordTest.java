@@ -3,12 +3,12 @@ package io.braid.broker.group.consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.braid.broker.group.ClassicProtocol;
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.GroupProtocols;
-import io.braid.broker.group.RecordType;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.MemberSubscription.Classic;
+import io.braid.broker.group.record.ClassicProtocol;
+import io.braid.broker.group.record.ConsumerGroupRecord;
+import io.braid.broker.group.record.RecordType;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.record.ConsumerGroupRecord;
 import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;

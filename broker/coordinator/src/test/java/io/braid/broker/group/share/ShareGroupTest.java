@@ -2,11 +2,11 @@ package io.braid.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.GroupHarness;
+import io.braid.broker.group.record.ConsumerGroupRecord;
 import io.braid.protocol.message.ByteWriter;
 import java.util.HexFormat;
 import java.util.List;

@@ -9,8 +9,8 @@ import static io.braid.broker.group.streams.StreamsRequests.topology;
 import static io.braid.broker.group.streams.StreamsRequests.wordCount;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.consumer.Requests;
+import io.braid.broker.group.record.ConsumerGroupRecord;
 import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteWriter;
 import java.util.HexFormat;

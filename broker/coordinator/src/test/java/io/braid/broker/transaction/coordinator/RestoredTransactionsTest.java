@@ -2,7 +2,7 @@ package io.braid.broker.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.controller.RestoredMetadata;
+import io.braid.controller.state.RestoredMetadata;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,7 +1,7 @@
 package io.braid.broker.http.access;
 
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.config.AccessKeys;
+import io.braid.broker.config.key.AccessKeys;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -10,7 +10,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.image.ResourceName;
+import io.braid.image.acl.ResourceName;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.braid.broker.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.Quantities;
+import io.braid.broker.config.value.Quantities;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
 import io.braid.protocol.Principal;

@@ -1,7 +1,7 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.image.BrokerImage;

@@ -1,6 +1,6 @@
 package io.braid.broker.http.api;
 
-import io.braid.broker.config.Times;
+import io.braid.broker.config.value.Times;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.braid.broker.http.api;
 
-import io.braid.broker.config.Times;
+import io.braid.broker.config.value.Times;
 import io.braid.broker.http.Response;
 import io.braid.protocol.json.Fields;
 import java.time.DateTimeException;

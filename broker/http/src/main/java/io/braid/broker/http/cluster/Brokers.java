@@ -5,7 +5,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.braid.broker.config.Quantities;
+import io.braid.broker.config.value.Quantities;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.operator.EraseRequest;

@@ -10,7 +10,7 @@ import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.broker.operator.ShardStatsResponse;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Optional;

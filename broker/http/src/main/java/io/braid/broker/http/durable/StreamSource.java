@@ -2,7 +2,7 @@ package io.braid.broker.http.durable;
 
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.http.record.read.RecordSource;
 import io.braid.broker.reader.Page;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.reader.Subscription;

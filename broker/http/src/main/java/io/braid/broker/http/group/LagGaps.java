@@ -2,7 +2,7 @@ package io.braid.broker.http.group;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.http.record.read.RecordSource;
 import io.braid.broker.operations.GroupPartition;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.ClusterImage;

@@ -2,7 +2,7 @@ package io.braid.broker.http.group;
 
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.http.record.read.RecordSource;
 import io.braid.broker.operations.Estimate;
 import io.braid.broker.operations.ResetTally;
 import io.braid.image.ClusterImage;

@@ -3,7 +3,7 @@ package io.braid.broker.http.group;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.http.record.read.RecordSource;
 import io.braid.broker.operations.GroupPartition;
 import io.braid.broker.reader.RecordScan;
 import io.braid.image.ClusterImage;

@@ -1,6 +1,6 @@
 package io.braid.broker.http.queue;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;

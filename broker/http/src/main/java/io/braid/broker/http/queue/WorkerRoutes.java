@@ -8,7 +8,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.record.RecordSchemas;
+import io.braid.broker.http.record.format.RecordSchemas;
 import io.braid.broker.share.SubscriptionWriter;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;

@@ -7,6 +7,8 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.http.record.write.AtomicWriting;
+import io.braid.broker.http.record.write.IdempotencyKey;
 import io.braid.broker.writer.CommandSearch;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;

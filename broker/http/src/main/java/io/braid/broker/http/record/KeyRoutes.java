@@ -1,6 +1,6 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -8,6 +8,18 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.http.record.format.RecordDecoder;
+import io.braid.broker.http.record.format.RecordDisplay;
+import io.braid.broker.http.record.format.RecordEncoder;
+import io.braid.broker.http.record.format.RecordSchemas;
+import io.braid.broker.http.record.read.KeySource;
+import io.braid.broker.http.record.write.AtomicWriting;
+import io.braid.broker.http.record.write.IdempotencyKey;
+import io.braid.broker.http.record.write.KeyAppend;
+import io.braid.broker.http.record.write.NewRecord;
+import io.braid.broker.http.record.write.RecordBodies;
+import io.braid.broker.http.record.write.RecordParser;
+import io.braid.broker.http.record.write.RecordWriting;
 import io.braid.broker.token.TokenScope.Operation;
 import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.SharedWriter;

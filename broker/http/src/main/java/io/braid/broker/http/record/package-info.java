@@ -1,10 +1,10 @@
 /**
  * The REST routes for records. Start with {@link io.braid.broker.http.record.RecordRoutes}.
  *
- * <p>{@link io.braid.broker.http.record.RecordQuery} describes a read, {@link io.braid.broker.http.record.RecordSource}
- * fetches records as a consumer does, {@link io.braid.broker.http.record.RecordMerge} merges the partitions by
- * timestamp, and {@link io.braid.broker.http.record.RecordJson} serializes the result. Only the source performs I/O;
- * {@link io.braid.broker.http.record.RecordDecoder} waits for schemas that other threads fetch.
+ * <p>{@link io.braid.broker.http.record.read.RecordQuery} describes a read, {@link io.braid.broker.http.record.read.RecordSource}
+ * fetches records as a consumer does, {@link io.braid.broker.http.record.read.RecordMerge} merges the partitions by
+ * timestamp, and {@link io.braid.broker.http.record.format.RecordJson} serializes the result. Only the source performs I/O;
+ * {@link io.braid.broker.http.record.format.RecordDecoder} waits for schemas that other threads fetch.
  *
  * <p>{@code ReadAhead} keeps the merge of a page for the request that continues it.
  *

@@ -1,6 +1,6 @@
 package io.braid.broker.http.registry;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.schema.registry.RegistryException;
 import io.braid.broker.schema.registry.Subjects;
 import io.braid.image.SchemaRecord;

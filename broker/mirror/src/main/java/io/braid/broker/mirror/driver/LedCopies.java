@@ -5,7 +5,7 @@ import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.source.CopyFault;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.replica.CopyPosition;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

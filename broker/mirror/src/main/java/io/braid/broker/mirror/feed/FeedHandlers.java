@@ -10,7 +10,7 @@ import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.FeedCursor;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;

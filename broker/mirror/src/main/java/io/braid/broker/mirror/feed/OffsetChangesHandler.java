@@ -10,7 +10,7 @@ import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
 import io.braid.broker.feed.FeedApis;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,11 +8,11 @@ import io.braid.broker.feed.ChangesResponse;
 import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
 import io.braid.broker.feed.FeedApis;
-import io.braid.broker.shard.ShardChanges;
-import io.braid.broker.shard.ShardChanges.PartitionId;
+import io.braid.broker.shard.read.PartitionChanges;
+import io.braid.broker.shard.read.PartitionChanges.PartitionId;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.ShardImage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesR
     }
 
     /** Names the topics by the latest image, because the shard may have reported a topic that was just created. */
-    private Part part(int shard, ShardChanges.Changes changes, Prefixes prefixes) {
+    private Part part(int shard, PartitionChanges changes, Prefixes prefixes) {
         ChangeJournal.Page<PartitionId> page = changes.page();
         List<Change> selected = prefixes.select(node.metadata().image(), page.keys());
         return new Part(shard, changes.leaderEpoch(), page.next(), page.reset(), page.more(), selected);

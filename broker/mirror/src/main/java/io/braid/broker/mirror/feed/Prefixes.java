@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.feed;
 
 import io.braid.broker.feed.Change;
-import io.braid.broker.shard.ShardChanges.PartitionId;
+import io.braid.broker.shard.read.PartitionChanges.PartitionId;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;

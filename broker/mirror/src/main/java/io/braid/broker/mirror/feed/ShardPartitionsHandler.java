@@ -5,7 +5,7 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.ShardPartitionsRequest;
 import io.braid.broker.feed.ShardPartitionsRequest.Position;
 import io.braid.broker.feed.ShardPartitionsResponse;
-import io.braid.broker.shard.ShardChanges.PartitionId;
+import io.braid.broker.shard.read.PartitionChanges.PartitionId;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
 import java.io.IOException;

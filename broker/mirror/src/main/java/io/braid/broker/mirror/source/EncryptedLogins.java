@@ -2,7 +2,7 @@ package io.braid.broker.mirror.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.broker.config.LinkLoginKeys;
+import io.braid.broker.config.key.LinkLoginKeys;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import java.net.InetSocketAddress;

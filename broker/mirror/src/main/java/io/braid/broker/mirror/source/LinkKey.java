@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.broker.config.LinkLoginKeys;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.LinkLoginKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

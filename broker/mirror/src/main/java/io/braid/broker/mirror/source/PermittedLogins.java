@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.broker.config.LinkLoginKeys;
-import io.braid.broker.config.TextFile;
+import io.braid.broker.config.key.LinkLoginKeys;
+import io.braid.broker.config.value.TextFile;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import java.io.IOException;

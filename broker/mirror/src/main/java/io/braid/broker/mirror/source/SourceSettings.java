@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.broker.config.LinkLoginKeys;
+import io.braid.broker.config.key.LinkLoginKeys;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

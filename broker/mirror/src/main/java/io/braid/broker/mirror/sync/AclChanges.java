@@ -1,13 +1,13 @@
 package io.braid.broker.mirror.sync;
 
 import io.braid.controller.Command;
-import io.braid.image.AclGrant;
-import io.braid.image.Acls;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.braid.image.ResourceName;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
+import io.braid.image.acl.AclGrant;
+import io.braid.image.acl.Acls;
+import io.braid.image.acl.ResourceName;
 import io.braid.protocol.message.ByteWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

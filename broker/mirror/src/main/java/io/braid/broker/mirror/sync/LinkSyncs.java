@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.sync;
 
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.peer.OffsetRangesRequest;

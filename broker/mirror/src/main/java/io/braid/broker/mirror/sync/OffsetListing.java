@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.sync;
 
-import io.braid.broker.group.GroupPartitionsPage;
+import io.braid.broker.group.page.GroupPartitionsPage;
 import io.braid.broker.peer.LinkOffsetsRequest.Cursor;
 import io.braid.broker.peer.LinkOffsetsResponse;
 import io.braid.broker.peer.LinkOffsetsResponse.Group;

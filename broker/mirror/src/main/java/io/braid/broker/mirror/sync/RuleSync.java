@@ -1,10 +1,10 @@
 package io.braid.broker.mirror.sync;
 
-import io.braid.broker.config.ConfigProblem;
-import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.RuleName;
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.UnsafeValues;
+import io.braid.broker.config.key.RuleKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigProblem;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.controller.Command;

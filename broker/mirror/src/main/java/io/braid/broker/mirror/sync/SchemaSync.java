@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.sync;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.mirror.sync.SyncNote.Kind;

@@ -1,12 +1,12 @@
 package io.braid.broker.mirror.sync;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicDefaultKeys;
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.UnsafeValues;
-import io.braid.broker.config.ViewRecords;
+import io.braid.broker.config.key.TopicDefaultKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
+import io.braid.broker.config.value.ConfigProblem;
+import io.braid.broker.config.value.ViewRecords;
 import io.braid.controller.Limits;
 import io.braid.image.Configs;
 import io.braid.image.TopicImage;

@@ -1,9 +1,9 @@
 package io.braid.broker.mirror.sync;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.mirror.source.CopyFault;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.broker.topic.TopicDefaults;

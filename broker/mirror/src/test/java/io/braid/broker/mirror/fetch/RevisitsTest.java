@@ -2,24 +2,24 @@ package io.braid.broker.mirror.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.link.MirrorActivity;
 import io.braid.controller.Command;
-import io.braid.controller.LocalController;
 import io.braid.controller.MirrorChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import io.braid.log.config.Durability;
 import java.util.HashMap;
 import java.util.List;

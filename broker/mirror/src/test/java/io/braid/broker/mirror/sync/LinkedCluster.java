@@ -2,9 +2,9 @@ package io.braid.broker.mirror.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.feed.SyncErasuresRequest;
 import io.braid.broker.feed.SyncErasuresResponse;
 import io.braid.broker.handler.MetadataSource;
@@ -14,10 +14,10 @@ import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.LocalController;
 import io.braid.controller.MirrorChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -75,7 +75,7 @@ public final class LinkedCluster implements MetadataSource, SourceCatalog {
                             local,
                             new CopyContents(LINK, this::ends, this::ranges),
                             new TopicSettingsCache(configs, 1)));
-        } catch (io.braid.broker.config.ConfigException e) {
+        } catch (io.braid.broker.config.value.ConfigException e) {
             throw new AssertionError(e);
         }
     }

@@ -2,7 +2,7 @@ package io.braid.broker.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.CommitSignals;
+import io.braid.broker.group.service.CommitSignals;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;

@@ -12,7 +12,7 @@ import io.braid.broker.http.AdminServer;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.MetricsLogin;
 import io.braid.broker.http.api.JsonInput;
-import io.braid.broker.http.record.RecordParser;
+import io.braid.broker.http.record.write.RecordParser;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.NodeProcess;
 import io.braid.broker.node.TestHttpClient;

@@ -7,11 +7,11 @@ import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.group.OffsetStorage;
 import io.braid.broker.group.PendingMembers;
-import io.braid.broker.group.SyncGroup;
 import io.braid.broker.group.consumer.HeartbeatCheck;
 import io.braid.broker.group.consumer.Requests;
+import io.braid.broker.group.decision.SyncGroup;
+import io.braid.broker.group.store.OffsetStorage;
 import io.braid.broker.group.streams.CheckedHeartbeat;
 import io.braid.broker.group.streams.StreamsRequests;
 import io.braid.broker.group.streams.StreamsTopology;

@@ -3,8 +3,8 @@ package io.braid.broker.node.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.node.Limit;
 import java.io.IOException;
 import java.lang.reflect.Method;

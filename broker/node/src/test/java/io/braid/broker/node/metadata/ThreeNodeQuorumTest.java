@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.BraidNode;
-import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.start.NodeStartException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -14,7 +14,7 @@ import io.braid.broker.peer.OffsetRangesResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
-import io.braid.image.Location;
+import io.braid.image.placement.Location;
 import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.MemoryPlan;
-import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.key.NodeKeys;
+import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.RawConnection;

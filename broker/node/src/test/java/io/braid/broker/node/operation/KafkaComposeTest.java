@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.BraidNode;
-import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.value.HostPort;
 import io.braid.broker.node.ConcurrentStart;
 import io.braid.broker.node.Waits;
 import io.braid.broker.tls.CertificateFiles;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.braid.broker.BraidNode;
-import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.start.NodeStartException;
 import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;

@@ -2,8 +2,8 @@ package io.braid.broker.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.NodeStartException;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.start.NodeStartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

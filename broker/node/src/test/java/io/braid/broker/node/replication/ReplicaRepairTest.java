@@ -9,7 +9,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -16,7 +16,7 @@ import io.braid.controller.Command;
 import io.braid.controller.MirrorChange;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
-import io.braid.quorum.RaftDirectory;
+import io.braid.quorum.raft.RaftDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
 import io.braid.broker.share.DelaySyntax;

@@ -1,6 +1,6 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;

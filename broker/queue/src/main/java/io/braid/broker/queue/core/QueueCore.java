@@ -1,7 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.config.QueueDefaults;
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorState;

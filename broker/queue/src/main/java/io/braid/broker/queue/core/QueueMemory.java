@@ -1,6 +1,6 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.MemoryAccount;
 

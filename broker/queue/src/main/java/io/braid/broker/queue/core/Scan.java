@@ -1,6 +1,6 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.share.DelaySyntax;
 
 /**

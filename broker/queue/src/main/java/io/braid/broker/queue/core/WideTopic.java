@@ -1,6 +1,6 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.core.QueueBudget.Owner;

@@ -2,7 +2,7 @@ package io.braid.broker.queue.deadletter;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.QueueKeys;
+import io.braid.broker.config.key.QueueKeys;
 import io.braid.broker.quota.DelegatedWrites;
 import io.braid.image.ClusterImage;
 import io.braid.image.ConfigResourceType;

@@ -1,12 +1,12 @@
 package io.braid.broker.queue.deadletter;
 
 import io.braid.broker.config.BrokerConfigs;
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.NodeConfig;
-import io.braid.broker.config.ShareGroupKeys;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.key.ShareGroupKeys;
+import io.braid.broker.config.key.TopicKeys;
+import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.topic.TopicCreator;
 import io.braid.broker.topic.TopicDefaults;

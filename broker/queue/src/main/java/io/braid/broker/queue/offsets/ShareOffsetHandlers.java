@@ -2,7 +2,7 @@ package io.braid.broker.queue.offsets;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.service.GroupCoordinator;
 import io.braid.broker.group.share.ShareGroups;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;

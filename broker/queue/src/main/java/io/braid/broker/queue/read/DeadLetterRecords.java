@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Content;
-import io.braid.broker.shard.ErasureIndex;
+import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.broker.share.DelayHeader;
 import io.braid.broker.share.DelaySyntax;
 import io.braid.image.Erasure;

@@ -1,6 +1,6 @@
 package io.braid.broker.queue.read;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.core.Scan;
 import io.braid.broker.queue.core.ScanResult;
 import io.braid.broker.share.AcquiredRange;

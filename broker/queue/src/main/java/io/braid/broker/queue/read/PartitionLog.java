@@ -1,6 +1,6 @@
 package io.braid.broker.queue.read;
 
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.SegmentDeletedException;

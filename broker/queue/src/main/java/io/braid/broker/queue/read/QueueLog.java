@@ -1,8 +1,8 @@
 package io.braid.broker.queue.read;
 
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.queue.core.ScanResult;
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import io.braid.log.read.OffsetAndTimestamp;

@@ -1,6 +1,6 @@
 package io.braid.broker.queue.read;
 
-import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.read.PartitionSnapshot;
 import io.braid.broker.view.ViewBatches;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.ViewImage;

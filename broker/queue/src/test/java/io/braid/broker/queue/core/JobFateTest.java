@@ -5,7 +5,7 @@ import static io.braid.broker.share.Acknowledgement.Type.REJECT;
 import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.Row;

@@ -6,8 +6,8 @@ import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
 import static io.braid.broker.share.Acknowledgement.Type.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.core.QueueFixture.Worker;

@@ -7,8 +7,8 @@ import static io.braid.broker.share.Acknowledgement.Type.RENEW;
 import static io.braid.broker.share.Acknowledgement.Type.RETURN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.core.QueueFixture.Worker;
 import io.braid.broker.share.Acknowledgement;

@@ -2,7 +2,7 @@ package io.braid.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.queue.store.Row;

@@ -2,8 +2,8 @@ package io.braid.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.config.QueueSettings;
+import io.braid.broker.config.key.QueueSettings;
+import io.braid.broker.config.value.QueueOrdering;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
@@ -24,9 +24,9 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
-import io.braid.image.Placement;
-import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Placement;
+import io.braid.image.placement.Placements;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,12 +2,12 @@ package io.braid.broker.schema.registry;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.RecordPart;
-import io.braid.broker.config.SubjectStrategy;
+import io.braid.broker.config.key.RecordPart;
+import io.braid.broker.config.value.SubjectStrategy;
 import io.braid.image.ClusterImage;
-import io.braid.image.ResourceName;
 import io.braid.image.SchemaVersion;
 import io.braid.image.TopicImage;
+import io.braid.image.acl.ResourceName;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.braid.broker.schema.registry;
 
-import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.key.RecordPart;
 import io.braid.image.ClusterImage;
 import io.braid.image.SchemaTable;
 import io.braid.image.SchemaVersion;

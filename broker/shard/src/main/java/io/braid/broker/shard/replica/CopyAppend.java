@@ -1,6 +1,6 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.image.Relocation;
+import io.braid.image.placement.Relocation;
 import io.braid.log.config.Durability;
 import io.braid.log.table.PartitionKey;
 import org.apache.kafka.common.Uuid;

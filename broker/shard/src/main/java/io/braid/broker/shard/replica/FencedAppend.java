@@ -1,6 +1,6 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.image.Relocation;
+import io.braid.image.placement.Relocation;
 import io.braid.log.config.Durability;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;

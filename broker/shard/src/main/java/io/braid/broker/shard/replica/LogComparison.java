@@ -3,7 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.controller.Command.RecoverShard;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package io.braid.broker.shard.replica;
 
 import io.braid.broker.peer.DeadLetterRequest;
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
 import io.braid.image.Restore;
 import io.braid.image.TopicImage;
+import io.braid.image.placement.Relocation;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;

@@ -3,7 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.controller.ElectionHistory;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Optional;
 

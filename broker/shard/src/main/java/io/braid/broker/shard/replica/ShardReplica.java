@@ -2,7 +2,7 @@ package io.braid.broker.shard.replica;
 
 import io.braid.controller.Command;
 import io.braid.controller.ReplicaLog;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;

@@ -2,7 +2,7 @@ package io.braid.broker.shard.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryBatch;
 import org.apache.kafka.common.protocol.Errors;

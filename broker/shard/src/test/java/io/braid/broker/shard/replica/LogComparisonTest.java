@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command.RecoverShard;
 import io.braid.controller.ReplicaLog;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.state.LocalController;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.placement.ShardImage;
 import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryType;

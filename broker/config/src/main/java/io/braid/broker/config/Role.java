@@ -1,7 +1,0 @@
-package io.braid.broker.config;
-
-/** A role of a node. {@code process.roles} lists one or both. */
-public enum Role {
-    BROKER,
-    CONTROLLER
-}

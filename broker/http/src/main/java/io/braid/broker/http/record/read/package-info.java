@@ -1,0 +1,2 @@
+/** Pages, histories and event streams of records, and their cursors. */
+package io.braid.broker.http.record.read;

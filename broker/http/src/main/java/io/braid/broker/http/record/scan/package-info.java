@@ -1,0 +1,2 @@
+/** Reads any number of partitions by scanning their shards. */
+package io.braid.broker.http.record.scan;

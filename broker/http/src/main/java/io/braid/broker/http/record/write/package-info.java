@@ -1,0 +1,2 @@
+/** Parses the records of requests, and appends them with their conditions and ids. */
+package io.braid.broker.http.record.write;

@@ -1,0 +1,2 @@
+/** What the parts of a shard have in common: their host, their services and their messages. */
+package io.braid.broker.shard.component;

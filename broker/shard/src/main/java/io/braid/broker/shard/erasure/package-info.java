@@ -1,0 +1,2 @@
+/** Hides erased records until their logs have been rewritten. */
+package io.braid.broker.shard.erasure;

@@ -1,0 +1,2 @@
+/** The files of the metadata: snapshots and topic files. */
+package io.braid.quorum.store;
