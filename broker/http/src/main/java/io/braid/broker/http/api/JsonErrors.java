@@ -50,7 +50,8 @@ public final class JsonErrors {
     }
 
     public static HttpError notUtf8() {
-        return HttpError.invalid("the body is not valid UTF-8; encode it as UTF-8, not as Latin-1 or UTF-16");
+        return HttpError.invalid(
+                "the body is not valid UTF-8; encode it as UTF-8, not as Latin-1 or UTF-16, and name any gzip compression in Content-Encoding");
     }
 
     /** Explains a failure at the position of the parser. */

@@ -151,7 +151,8 @@ public final class JsonInput {
         }
         T result = reader.read(parser);
         if (parser.nextToken() != null) {
-            throw HttpError.invalid("the body has trailing content after the JSON object");
+            throw HttpError.invalid(
+                    "the body has trailing content after the JSON object; for one record per line, set Content-Type: application/x-ndjson");
         }
         return result;
     }
