@@ -1,5 +1,6 @@
 package io.braid.broker.mqtt;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.TopicImage;
@@ -95,8 +96,8 @@ final class ConnectRequest {
         }
         access.checkName(payload.willTopic());
         TopicImage topic = worker.messages.topicOf(payload.willTopic());
-        Principal user = access.authorize(worker.services.authorizer(), AclOperation.WRITE, topic)
-                .principal();
+        Caller caller = access.authorize(worker.services.authorizer(), AclOperation.WRITE, topic);
+        Principal user = caller.principal();
         Header[] willHeaders = new MessageHeaders(clientId, access.owner())
                 .of(header.willQos(), header.isWillRetain(), payload.willProperties());
         byte[] name = Utils.utf8(payload.willTopic());
@@ -106,7 +107,9 @@ final class ConnectRequest {
         return (header.isWillRetain() && message.value().hasRemaining()
                         ? worker.messages.checkRetainedLimit(access, topic, payload.willTopic())
                         : Worker.done())
-                .thenCompose(allowed -> worker.wills.store(id, topic, message))
+                .thenCompose(allowed -> worker.messages.checkWill(
+                        worker.sender(caller), topic, new MessageStore.Entry(message, header.isWillRetain())))
+                .thenCompose(valid -> worker.wills.store(id, topic, message))
                 .thenApply(stored -> Optional.of(new Will(
                         id,
                         user.type(),

@@ -87,12 +87,37 @@ final class MessageStore {
         boolean sharesId = id.isPresent() && entries.size() > 1;
         List<RetainedStore.Copy> copies = new ArrayList<>();
         // A subscription that starts between the two appends still receives the message if the retained copy is first.
-        return (mayReject(topic, records) ? rehearse(from, append) : Worker.done())
-                .thenCompose(valid -> retain(topic, entries, sharesId ? Optional.empty() : id, origin, copies))
-                .thenCompose(replaced -> append(from, append, id))
+        return rehearse(from, append)
+                .thenCompose(valid -> retained.replace(
+                        topic,
+                        retainedOf(entries),
+                        origin,
+                        sharesId ? Optional.empty() : id.map(CommandId::next),
+                        copies))
+                .thenCompose(replaced -> send(from, append, id))
+                .thenApply(result -> {
+                    check(result);
+                    return new RetainedStore.Appended(topic, partition, result.baseOffset(), records.size());
+                })
                 .exceptionallyCompose(
                         failure -> (Rejection.of(failure).isTemporary() ? Worker.done() : retained.undo(copies))
-                                .thenCompose(undone -> CompletableFuture.failedFuture(failure)));
+                                .thenCompose(undone -> CompletableFuture.failedFuture(failure)))
+                .thenCompose(appended -> retained.settle(appended, retainedOf(entries), origin, copies));
+    }
+
+    /** Fails if the topic rejects the content of a will. Any other obstacle may have ended when the will is due. */
+    CompletableFuture<Void> checkWill(Sender from, TopicImage topic, Entry will) {
+        List<SimpleRecord> records = List.of(will.retain() ? withValidValue(will.record(), topic) : will.record());
+        int partition =
+                topic.keyPlacement().partitionOf(Utils.toArray(will.record().key()));
+        return rehearse(from, Append.of(topic, partition, records)).exceptionally(failure -> {
+            Rejection cause = Rejection.of(failure);
+            if (cause.reason == Reason.INVALID_PAYLOAD) {
+                throw Reason.INVALID_PAYLOAD.because(
+                        "topic " + topic.name() + " would reject the will: " + cause.getMessage());
+            }
+            return null;
+        });
     }
 
     /** Returns whether a partition has an append with an id. If it has none, it rejects that append from now on. */
@@ -115,6 +140,9 @@ final class MessageStore {
     }
 
     private CompletableFuture<Void> rehearse(Sender from, Append append) {
+        if (!mayReject(append.topic(), append.records())) {
+            return Worker.done();
+        }
         return send(from, append.rehearsal(), Optional.empty()).thenAccept(result -> {
             if (result.stream().isPresent() || result.endOffset().isEmpty()) {
                 check(result);
@@ -138,15 +166,8 @@ final class MessageStore {
                         .anyMatch(header -> header.key().startsWith(BROKER_HEADERS));
     }
 
-    private CompletableFuture<Void> retain(
-            TopicImage topic,
-            List<Entry> entries,
-            Optional<CommandId> id,
-            RetainedStore.Origin origin,
-            List<RetainedStore.Copy> copies) {
-        List<SimpleRecord> records =
-                entries.stream().filter(Entry::retain).map(Entry::record).toList();
-        return retained.replace(topic, records, origin, id.map(CommandId::next), copies);
+    private static List<SimpleRecord> retainedOf(List<Entry> entries) {
+        return entries.stream().filter(Entry::retain).map(Entry::record).toList();
     }
 
     private CompletableFuture<Void> append(Sender from, Append append, Optional<CommandId> id) {

@@ -15,6 +15,7 @@ import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.CommandId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ import org.apache.kafka.common.utils.Utils;
 final class RetainedStore {
     private static final int PAIR_BYTES = 2 * Long.BYTES;
     private static final int MAX_ATTEMPTS = 10;
+
+    /** The newest records of a name among which a publisher looks for its own. */
+    private static final int SEARCHED_RECORDS = 64;
 
     /**
      * The connection or will that publishes.
@@ -62,6 +66,13 @@ final class RetainedStore {
     @SuppressWarnings("ArrayRecordComponent") // nobody changes or compares it
     record Copy(TopicImage retained, byte[] key, long offset) {}
 
+    /** The place of messages in their topic. */
+    record Appended(TopicImage topic, int partition, long firstOffset, int count) {
+        boolean has(long offset) {
+            return firstOffset >= 0 && offset >= firstOffset && offset < firstOffset + count;
+        }
+    }
+
     private final Worker worker;
 
     RetainedStore(Worker worker) {
@@ -71,14 +82,66 @@ final class RetainedStore {
     /** Retains the last of the records for each name, and adds the copies to a list. */
     CompletableFuture<Void> replace(
             TopicImage topic, List<SimpleRecord> records, Origin origin, Optional<CommandId> id, List<Copy> stored) {
+        return CompletableFuture.allOf(changes(topic, records, origin, id)
+                .map(change -> load(change).thenCompose(old -> replace(change, old, 1, stored)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Stream<Change> changes(
+            TopicImage topic, List<SimpleRecord> records, Origin origin, Optional<CommandId> id) {
         TopicImage retained = worker.topic(MqttTopicNames.retained(topic.name()));
         long session = origin.session();
         Map<ByteBuffer, SimpleRecord> last = new LinkedHashMap<>();
         records.forEach(record -> last.put(record.key(), record));
-        return CompletableFuture.allOf(last.values().stream()
-                .map(record -> new Change(retained, copyOf(record, topic, session, origin), origin, session, id))
-                .map(change -> load(change).thenCompose(old -> replace(change, old, 1, stored)))
-                .toArray(CompletableFuture<?>[]::new));
+        return last.values().stream()
+                .map(record -> new Change(retained, copyOf(record, topic, session, origin), origin, session, id));
+    }
+
+    /**
+     * Retains messages again if a concurrent publisher has the later copy, but the earlier record. Never fails, because the messages are
+     * stored, and their topic may lack a key index.
+     */
+    CompletableFuture<Void> settle(Appended appended, List<SimpleRecord> records, Origin origin, List<Copy> copies) {
+        Map<ByteBuffer, Long> own = new HashMap<>();
+        copies.forEach(copy -> own.put(ByteBuffer.wrap(copy.key), copy.offset));
+        return Worker.attempt(() -> CompletableFuture.allOf(changes(appended.topic, records, origin, Optional.empty())
+                        .map(change -> load(change).thenCompose(now -> {
+                            long offset = now.version.offset();
+                            return offset == KeyVersion.NO_RECORD || offset == own.getOrDefault(change.copy.key(), -1L)
+                                    ? Worker.done()
+                                    : replaceIfLast(change, now, appended);
+                        }))
+                        .toArray(CompletableFuture<?>[]::new)))
+                .exceptionally(unsettled -> null);
+    }
+
+    /** A record that arrives after the second search has a publisher who will find this copy. */
+    private CompletableFuture<Void> replaceIfLast(Change change, Latest other, Appended appended) {
+        List<Copy> stored = new ArrayList<>(1);
+        return isLast(change, appended)
+                .thenCompose(last -> !last
+                        ? Worker.done()
+                        : replace(change, other, 1, stored)
+                                .thenCompose(replaced -> isLast(change, appended))
+                                .thenCompose(still ->
+                                        still ? Worker.done() : undo(stored).thenRun(() -> {})));
+    }
+
+    /** Returns whether an append has the last record of a name that was published as retained. */
+    private CompletableFuture<Boolean> isLast(Change change, Appended appended) {
+        KeyQuery query = KeyQuery.latest(appended.topic.name(), List.of(change.key()))
+                .inPartition(appended.partition)
+                .withLimits(SEARCHED_RECORDS, Fetched.MAX_BYTES);
+        return worker.inTurn(
+                Principal.MQTT_NODE,
+                () -> worker.keys(Access.NODE)
+                        .read(query)
+                        .thenApply(result -> result.page().records().stream()
+                                .filter(record -> record.headers().stream()
+                                        .anyMatch(header -> header.key().equals(MessageHeaders.RETAIN)))
+                                .findFirst()
+                                .filter(record -> appended.has(record.offset()))
+                                .isPresent()));
     }
 
     private CompletableFuture<Void> replace(Change change, Latest old, int attempt, List<Copy> stored) {

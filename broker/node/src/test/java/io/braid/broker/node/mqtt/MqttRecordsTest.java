@@ -470,6 +470,40 @@ class MqttRecordsTest extends MqttNodeCases {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"typed/rivals/", "rivals/"})
+    void lastRecordOfConcurrentPublishersIsRetained(String prefix) throws Exception {
+        List<Device> publishers = List.of(connect(), connect());
+        Device subscriber = connect();
+        for (int round = 1; round <= 40; round++) {
+            String name = prefix + round;
+            for (int i = 0; i < publishers.size(); i++) {
+                publishers
+                        .get(i)
+                        .send(message(name, "" + i)
+                                .retained(true)
+                                .messageId(round)
+                                .build());
+            }
+            for (Device publisher : publishers) {
+                assertThat(publisher.awaitReply(MqttMessageType.PUBACK, round)).isZero();
+            }
+
+            assertThat(history(prefix.startsWith("typed") ? "typed" : TOPIC, name))
+                    .hasSize(2)
+                    .endsWith(subscriber.subscribe(name).receive().payload());
+        }
+    }
+
+    @Test
+    void willThatTheSchemaRejectsFailsTheConnection() throws Exception {
+        assertThat(open().tryConnect(withWill(clean(""), "typed/will", "offline")))
+                .isEqualTo(Packets.INVALID_PAYLOAD);
+
+        connect(withWill(clean(""), "typed/will", "0")).disconnect();
+        assertThat(history("typed", "typed/will")).isEmpty();
+    }
+
     @Test
     void subscriptionDuringATransactionReceivesNoEarlierMessage() throws Exception {
         try (var producer = node.producer("transactional.id", "open")) {
