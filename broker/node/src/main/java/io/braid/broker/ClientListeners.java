@@ -7,10 +7,10 @@ import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.GatewayKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.NodeKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.value.Listener;
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
@@ -71,7 +71,7 @@ final class ClientListeners implements Component {
     private final ClientConnections connections;
     private final List<ProtocolServer> servers = new ArrayList<>();
     private final RegistryTunnel registry = new RegistryTunnel();
-    private final Optional<StreamListener> streams;
+    private final Optional<ApplicationListener> streams;
     private final Optional<MqttListener> mqtt;
     private Optional<HttpInterface> http = Optional.empty();
 
@@ -99,8 +99,9 @@ final class ClientListeners implements Component {
         this.connections = new ClientConnections(node.values(), node.runtime().names(), descriptors);
         node.metrics().bind(Metric.CONNECTIONS_LIMIT, connections::effectiveLimit);
         connections.quota().admit(data.quotas()::admits);
-        this.streams =
-                node.values().get(StreamKeys.LISTENER).map(address -> new StreamListener(node, descriptors.budget()));
+        this.streams = node.values()
+                .get(ApplicationListenerKeys.LISTENER)
+                .map(address -> new ApplicationListener(node, descriptors.budget()));
         this.mqtt = node.values().get(MqttKeys.LISTENER).map(address -> new MqttListener(node, descriptors.budget()));
     }
 
@@ -275,7 +276,7 @@ final class ClientListeners implements Component {
     }
 
     Optional<InetSocketAddress> streamAddress() {
-        return streams.map(StreamListener::address);
+        return streams.map(ApplicationListener::address);
     }
 
     Optional<InetSocketAddress> mqttAddress() {
@@ -300,6 +301,6 @@ final class ClientListeners implements Component {
             reader.close();
             gateway.close();
         }
-        streams.ifPresent(StreamListener::close);
+        streams.ifPresent(ApplicationListener::close);
     }
 }

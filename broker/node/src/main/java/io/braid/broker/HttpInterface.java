@@ -5,10 +5,10 @@ import io.braid.broker.authentication.Passwords;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.config.key.SchemaRegistryKeys;
 import io.braid.broker.config.key.SslKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.config.value.HostPort;
 import io.braid.broker.config.value.Listener;
@@ -108,7 +108,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
                 node.clients().messages());
         data.replaceAll(records::forApplications);
         // Streams hold any content type, so they must not share an origin with the console.
-        int longPollMs = config.get(StreamKeys.LONG_POLL_TIMEOUT_MS);
+        int longPollMs = config.get(ApplicationListenerKeys.LONG_POLL_TIMEOUT_MS);
         data.addAll(new StreamRoutes(cluster, writing.store(), reader, longPollMs).routes());
         return new HttpInterface(admin, data, dispatcher, login);
     }
@@ -208,7 +208,8 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
         return Stream.concat(
                         Stream.concat(
                                         Stream.concat(
-                                                Stream.of(listeners.admin()), config.get(StreamKeys.LISTENER).stream()),
+                                                Stream.of(listeners.admin()),
+                                                config.get(ApplicationListenerKeys.LISTENER).stream()),
                                         addresses)
                                 .map(HostPort::host),
                         config.get(NodeKeys.HTTP_HOST_NAMES).stream())

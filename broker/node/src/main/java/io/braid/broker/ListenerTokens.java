@@ -4,8 +4,8 @@ import io.braid.broker.authentication.DeletedTokenOwners;
 import io.braid.broker.authentication.IdentityProvider;
 import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.SaslKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.metrics.Metric;
 import io.braid.broker.resource.ClientMemory;
 import io.braid.broker.token.IssuerKeyFile;
@@ -38,7 +38,7 @@ final class ListenerTokens implements AutoCloseable {
 
     /** Returns empty if the listener accepts no tokens. */
     Optional<TokenVerifier> open() throws IOException {
-        String file = node.values().get(StreamKeys.TOKEN_KEYS_FILE);
+        String file = node.values().get(ApplicationListenerKeys.TOKEN_KEYS_FILE);
         // The provider of the Kafka listeners does not open this one, which is often public.
         if (listener.hasOwn(SaslKeys.JWKS_URL, OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)) {
             provider = Optional.of(new IdentityProvider(node.runtime(), listener));

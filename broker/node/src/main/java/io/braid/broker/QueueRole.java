@@ -21,7 +21,7 @@ import io.braid.broker.queue.deadletter.DeadLetterAccess;
 import io.braid.broker.queue.deadletter.DeadLetterPolicy;
 import io.braid.broker.queue.deadletter.DeadLetterProducer;
 import io.braid.broker.queue.offsets.ShareOffsetHandlers;
-import io.braid.broker.queue.read.Retention;
+import io.braid.broker.queue.read.QueueRetention;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.queue.session.ShareLimits;
 import io.braid.broker.queue.session.ShareServices;
@@ -101,15 +101,15 @@ final class QueueRole implements Component {
         return node.coordinatorLog(topic, partition, node::stateDurability);
     }
 
-    private Retention retention(TopicImage topic) {
+    private QueueRetention retention(TopicImage topic) {
         TopicSettings settings = node.settings(topic);
         return settings.delete() && !RetentionPause.covers(node.metadata().image(), topic)
-                ? new Retention(
+                ? new QueueRetention(
                         settings.retentionMs(),
                         settings.retentionBytes(),
                         settings.compact(),
                         !settings.retentionChosen())
-                : new Retention(-1, -1, settings.compact(), false);
+                : new QueueRetention(-1, -1, settings.compact(), false);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.ConstructorCallTarget;
@@ -314,6 +315,18 @@ class ArchitectureTest {
     static final ArchRule packagesHaveNoCycles =
             SlicesRuleDefinition.slices().matching("io.braid.(**)").should().beFreeOfCycles();
 
+    /** A name in a stack trace, a profile or a page of the manual then leads to one file. */
+    @ArchTest
+    static void classNamesAreUnique(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(type ->
+                                type.isTopLevelClass() && !type.getPackageName().startsWith("io.braid.client"))
+                        .map(JavaClass::getSimpleName)
+                        .filter(name -> !name.equals("package-info"))
+                        .toList())
+                .doesNotHaveDuplicates();
+    }
+
     // ---- moved partitions and views
 
     /** The classes that work with the copies of partitions, and therefore with their stored numbers. */
@@ -367,7 +380,7 @@ class ArchitectureTest {
     static final ArchRule onlyClassesThatHandleViewsReadStoredRecords = noClasses()
             .that(not(named(Set.of(
                     "LeaderSnapshots",
-                    "PartitionSource",
+                    "StoredPartitionSource",
                     "QueueReads",
                     "DescribeProducersHandler",
                     "StagedReads",

@@ -9,7 +9,7 @@ import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -86,7 +86,7 @@ record LogLines(Console console, boolean json) {
     }
 
     void records(ByteBuffer batch) {
-        try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 Map<String, Object> line = new LinkedHashMap<>();
                 line.put("offset", record.offset());
@@ -103,7 +103,7 @@ record LogLines(Console console, boolean json) {
         }
     }
 
-    private static void put(Map<String, Object> line, String name, RecordStream record) throws IOException {
+    private static void put(Map<String, Object> line, String name, RecordInput record) throws IOException {
         int length = record.readVarint();
         if (length < 0) {
             line.put(name, null);

@@ -3,10 +3,10 @@ package io.braid.cli.node;
 import io.braid.broker.StartChecks;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.config.key.ShellValues;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.value.ConfigException;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.ConfigProblem;
@@ -70,7 +70,9 @@ public record NodeProcess(Console console, NodeLauncher launcher) {
             show(NodeKeys.ADVERTISED_LISTENERS, addresses.advertised());
             show(NodeKeys.INTER_BROKER_LISTENER, List.of(addresses.interBroker()));
             show(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, List.of(addresses.interBrokerAdvertised()));
-            config.values().get(StreamKeys.LISTENER).ifPresent(address -> show(StreamKeys.LISTENER, List.of(address)));
+            config.values()
+                    .get(ApplicationListenerKeys.LISTENER)
+                    .ifPresent(address -> show(ApplicationListenerKeys.LISTENER, List.of(address)));
             config.values().get(MqttKeys.LISTENER).ifPresent(address -> show(MqttKeys.LISTENER, List.of(address)));
         }
         if (config.node().isController()) {

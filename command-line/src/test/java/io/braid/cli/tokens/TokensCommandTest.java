@@ -3,8 +3,8 @@ package io.braid.cli.tokens;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.token.ApplicationToken;
 import io.braid.broker.token.IssuerKeyFile;
-import io.braid.broker.token.StreamToken;
 import io.braid.broker.token.TokenScope;
 import io.braid.broker.token.TokenVerifier;
 import io.braid.cli.CommandLineRun;
@@ -40,7 +40,7 @@ class TokensCommandTest {
                 new TokenVerifier(() -> System.currentTimeMillis() + 86_400_000, user -> () -> true, Optional.empty());
         new IssuerKeyFile(directory.resolve("keys"), verifier).reload();
 
-        StreamToken token = verifier.verify(encoded).join();
+        ApplicationToken token = verifier.verify(encoded).join();
 
         assertThat(token.issuer().principal()).hasToString("User:ann");
         assertThat(token.scope())

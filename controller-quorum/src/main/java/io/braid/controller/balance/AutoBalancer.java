@@ -101,7 +101,7 @@ public final class AutoBalancer {
     /** Plans the urgent moves, which do not wait for restarts. */
     private void repair(Draft draft) {
         overdue.cancel(draft);
-        Repairs repairs = new Repairs(draft);
+        BalancerRepairs repairs = new BalancerRepairs(draft);
         for (PlannedBroker broker : draft.brokers()) {
             if (stability.isLost(broker.id, draft.settings, draft.nowMs)) {
                 repairs.replace(broker);
@@ -113,7 +113,7 @@ public final class AutoBalancer {
     }
 
     private void balance(Draft draft) {
-        new Repairs(draft).spreadOverRacks();
+        new BalancerRepairs(draft).spreadOverRacks();
 
         new TrafficRemedies(draft, traffic, storage).plan();
         new StorageRemedies(draft, storage, traffic).plan();

@@ -26,7 +26,7 @@ import java.util.List;
  * whichever extend further, and a leader uploads its own first.
  */
 final class ArchiveRun implements RunTarget {
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final List<Segment> segments = new ArrayList<>();
     private final List<CatalogEntry> entries = new ArrayList<>();
     private Holder holder = Holder.JOBS;
@@ -41,7 +41,7 @@ final class ArchiveRun implements RunTarget {
         RESULT
     }
 
-    ArchiveRun(Publisher publisher) {
+    ArchiveRun(CatalogPublisher publisher) {
         this.publisher = publisher;
     }
 

@@ -10,11 +10,11 @@ import java.util.List;
  * log had an archive. The latter must precede all uploads, which omit the batches that they supersede.
  */
 final class CompactedUploads extends ArchiveJob {
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final ArchiveRun run;
     private boolean ownRunsArchived;
 
-    CompactedUploads(Publisher publisher, ArchiveRun run) {
+    CompactedUploads(CatalogPublisher publisher, ArchiveRun run) {
         this.publisher = publisher;
         this.run = run;
     }

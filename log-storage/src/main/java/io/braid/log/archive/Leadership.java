@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The jobs of one leader epoch. Their unpublished results are discarded with them. */
 record Leadership(
-        Publisher publisher,
+        CatalogPublisher publisher,
         ArchiveRun run,
         CompactedUploads compacted,
         Uploads uploads,
@@ -13,7 +13,7 @@ record Leadership(
         Scrubs scrubs,
         Rollbacks rollbacks) {
     static Leadership start(ReplicaArchive replica, CatalogFollower follower, Leader leader) {
-        Publisher publisher = new Publisher(replica, leader.epoch());
+        CatalogPublisher publisher = new CatalogPublisher(replica, leader.epoch());
         ArchiveRun run = new ArchiveRun(publisher);
         CompactedUploads compacted = new CompactedUploads(publisher, run);
         return new Leadership(

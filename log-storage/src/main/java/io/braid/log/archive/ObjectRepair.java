@@ -34,7 +34,7 @@ record ObjectRepair(
         CatalogEntry entry,
         ShardListing listing,
         CompactionView view,
-        Optional<Publisher> publisher) {
+        Optional<CatalogPublisher> publisher) {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectRepair.class);
     private static final Optional<Runnable> UPLOADED = Optional.of(() -> {});
 

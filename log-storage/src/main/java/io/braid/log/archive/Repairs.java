@@ -72,14 +72,14 @@ final class Repairs extends ArchiveJob {
 
     @Override
     Task start(long nowMs) {
-        Optional<Publisher> publisher =
-                leadership.get().map(Leadership::publisher).filter(Publisher::canPublish);
+        Optional<CatalogPublisher> publisher =
+                leadership.get().map(Leadership::publisher).filter(CatalogPublisher::canPublish);
         CompactionView view = replica.log.view();
         return () -> {
             ObjectStore store = replica.remote().store();
             store.requireOwnership();
             if (!catalogListed && !store.allowsRefill()) {
-                throw Publisher.otherStore(
+                throw CatalogPublisher.otherStore(
                         replica.keys().catalog(replica.catalog().name()));
             }
             if (catalogDamaged) {
@@ -97,7 +97,7 @@ final class Repairs extends ArchiveJob {
         };
     }
 
-    private Runnable repair(CatalogEntry queued, CompactionView view, Optional<Publisher> publisher)
+    private Runnable repair(CatalogEntry queued, CompactionView view, Optional<CatalogPublisher> publisher)
             throws IOException {
         ObjectName name = queued.name();
         Optional<CatalogEntry> entry = replica.catalog().entries().stream()

@@ -31,7 +31,7 @@ final class Rewrites extends ArchiveJob {
     /** The pause after a scan, as a multiple of its duration. */
     private static final int PAUSE_RATIO = 50;
 
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final ReplicaArchive replica;
     private final ArchiveRun run;
     private final CompactedUploads compacted;
@@ -47,7 +47,7 @@ final class Rewrites extends ArchiveJob {
         static final Scan NONE = new Scan(new ObjectUsage(0, 0, 0), -1, -1);
     }
 
-    Rewrites(Publisher publisher, ArchiveRun run, CompactedUploads compacted) {
+    Rewrites(CatalogPublisher publisher, ArchiveRun run, CompactedUploads compacted) {
         super(Trait.UPLOADS);
         this.publisher = publisher;
         this.replica = publisher.replica;

@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 final class Rollbacks extends ArchiveJob {
     private static final Logger LOG = LoggerFactory.getLogger(Rollbacks.class);
 
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final ReplicaArchive replica;
     private final CatalogFollower follower;
 
-    Rollbacks(Publisher publisher, CatalogFollower follower) {
+    Rollbacks(CatalogPublisher publisher, CatalogFollower follower) {
         super(Trait.ALLOWS_COMPACTION);
         this.publisher = publisher;
         this.replica = publisher.replica;
@@ -46,7 +46,7 @@ final class Rollbacks extends ArchiveJob {
             Catalog applied = replica.catalog();
             ShardListing listing = new ShardListing(replica.remote().store(), replica.keys());
             if (!listing.catalogs.contains(lost) && !replica.remote().store().allowsRefill()) {
-                throw Publisher.otherStore(replica.keys().catalog(lost));
+                throw CatalogPublisher.otherStore(replica.keys().catalog(lost));
             }
             Set<ObjectName> unchanged = known.name().equals(lost) ? known.names() : Set.of();
             // A newer object may have replaced a damaged one, and would be swept.

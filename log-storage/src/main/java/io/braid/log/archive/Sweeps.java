@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Runs the {@link Sweeper} whenever its preconditions hold. */
 final class Sweeps extends ArchiveJob {
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final Leader leader;
     private final Sweeper sweeper;
     final LastCopies lastCopies;
@@ -18,7 +18,7 @@ final class Sweeps extends ArchiveJob {
     /** The segments that have been published since the last sweep. */
     private final Set<ObjectName> unlisted = new HashSet<>();
 
-    Sweeps(Publisher publisher, Leader leader) {
+    Sweeps(CatalogPublisher publisher, Leader leader) {
         RemoteStorage remote = publisher.replica.remote();
         this.publisher = publisher;
         this.leader = leader;

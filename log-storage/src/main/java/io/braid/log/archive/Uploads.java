@@ -25,7 +25,7 @@ final class Uploads extends ArchiveJob {
 
     private static final int MAX_INPUTS = 64;
 
-    private final Publisher publisher;
+    private final CatalogPublisher publisher;
     private final CompactedUploads compacted;
     private final ArchivableLog log;
     private final RemoteSettings settings;
@@ -35,7 +35,7 @@ final class Uploads extends ArchiveJob {
     private long uncutSinceMs = -1;
     private boolean cutNow;
 
-    Uploads(Publisher publisher, CompactedUploads compacted) {
+    Uploads(CatalogPublisher publisher, CompactedUploads compacted) {
         super(Trait.UPLOADS, Trait.ALLOWS_COMPACTION);
         this.publisher = publisher;
         this.compacted = compacted;

@@ -2,7 +2,7 @@ package io.braid.log.compact;
 
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -153,7 +153,7 @@ final class BatchCleaner {
         Survivors survivors = new Survivors();
         boolean marker = BatchHeader.isControl(batch, batch.position());
         boolean removesTombstones = isPastHorizon(batch);
-        try (RecordStream record = RecordStream.ofStored(batch, batch.position(), decompression)) {
+        try (RecordInput record = RecordInput.ofStored(batch, batch.position(), decompression)) {
             for (int i = 0; record.next(); i++) {
                 int keyBytes = record.readVarint();
                 boolean newest = keyBytes >= 0

@@ -4,7 +4,7 @@ import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -156,7 +156,7 @@ public final class LatestRecordSelector {
     private void mapKeys(ByteBuffer batch, long dirtyOffset) throws IOException {
         int at = batch.position();
         if (!isAborted(batch) && !BatchHeader.isControl(batch, at)) {
-            try (RecordStream record = RecordStream.ofStored(batch, at, decompression)) {
+            try (RecordInput record = RecordInput.ofStored(batch, at, decompression)) {
                 while (record.next()) {
                     int keyBytes = record.readVarint();
                     if (keyBytes >= 0

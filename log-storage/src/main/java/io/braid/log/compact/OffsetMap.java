@@ -1,6 +1,6 @@
 package io.braid.log.compact;
 
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -87,7 +87,7 @@ public final class OffsetMap {
     }
 
     /** Like {@link #put(ByteBuffer, long)}, but reads the key from the next {@code keyBytes} of a record. */
-    boolean put(RecordStream record, int keyBytes, long offset) throws IOException {
+    boolean put(RecordInput record, int keyBytes, long offset) throws IOException {
         hash(record, keyBytes);
         return putHashed(offset);
     }
@@ -119,7 +119,7 @@ public final class OffsetMap {
     }
 
     /** Like {@link #get(ByteBuffer)}, but reads the key from the next {@code keyBytes} of a record. */
-    long get(RecordStream record, int keyBytes) throws IOException {
+    long get(RecordInput record, int keyBytes) throws IOException {
         hash(record, keyBytes);
         return table[find() + 2] - 1;
     }
@@ -130,7 +130,7 @@ public final class OffsetMap {
         finishHash();
     }
 
-    private void hash(RecordStream record, int keyBytes) throws IOException {
+    private void hash(RecordInput record, int keyBytes) throws IOException {
         startHash();
         record.transfer(keyBytes, digest::update);
         finishHash();

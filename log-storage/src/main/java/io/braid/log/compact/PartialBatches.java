@@ -5,7 +5,7 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.BatchWriter;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class PartialBatches {
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         StreamChange orphaned =
                 indexes.length() < BatchHeader.count(batch, at) ? StreamChange.in(batch, at) : StreamChange.NONE;
-        try (RecordStream record = RecordStream.ofStored(batch, at, decompression);
+        try (RecordInput record = RecordInput.ofStored(batch, at, decompression);
                 BatchWriter out =
                         new BatchWriter(batch.slice(at, BatchHeader.SIZE), codec, batch.remaining(), maxBytes)) {
             for (int i = 0; i < indexes.length() && !out.isFull() && record.next(); i++) {

@@ -5,7 +5,7 @@ import io.braid.log.segment.BatchFilter;
 import io.braid.log.table.PartitionKey;
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
 
         BitSet kept = new BitSet();
         long maxTimestamp = -1;
-        try (RecordStream record = RecordStream.ofStored(batch, at, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, at, BufferSupplier.NO_CACHING)) {
             for (int i = 0; record.next(); i++) {
                 if (!records.test().isErased(record)) {
                     kept.set(i);

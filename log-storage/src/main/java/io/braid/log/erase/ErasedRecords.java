@@ -1,6 +1,6 @@
 package io.braid.log.erase;
 
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -13,7 +13,7 @@ public interface ErasedRecords {
     /** Decides whether a record is erased. */
     interface RecordTest {
         /** Receives a record that is positioned at its key, and may read any of its fields. */
-        boolean isErased(RecordStream record) throws IOException;
+        boolean isErased(RecordInput record) throws IOException;
     }
 
     /** The erased records of one partition, all of which are below {@code endOffset}. */

@@ -46,7 +46,7 @@ final class ArchiveInspection {
     }
 
     /** Reports the objects, and adds the end offsets of the compacted ones, which supersede local batches. */
-    void inspect(CompactedEnds ends) throws IOException {
+    void inspect(InspectedCompactedEnds ends) throws IOException {
         if (state.exists()) {
             visitor.onArchive(
                     state.catalog().name() + ".catalog", state.catalog().endLsn(), state.frontierLsn());
@@ -71,7 +71,7 @@ final class ArchiveInspection {
         }
     }
 
-    private void verifyIndex(CatalogEntry entry, Path path, CompactedEnds ends) throws IOException {
+    private void verifyIndex(CatalogEntry entry, Path path, InspectedCompactedEnds ends) throws IOException {
         CRC32C crc = new CRC32C();
         try (var in = new CheckedInputStream(Files.newInputStream(path), crc)) {
             in.transferTo(OutputStream.nullOutputStream());

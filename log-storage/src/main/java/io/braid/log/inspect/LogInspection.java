@@ -97,9 +97,9 @@ public final class LogInspection {
         List<SegmentManifest.Sorted> compacted = manifest.segments().stream()
                 .filter(segment -> segment.isCompacted() && Files.exists(path(segment)))
                 .toList();
-        CompactedEnds ends = CompactedEnds.read(files, compacted, tag);
+        InspectedCompactedEnds ends = InspectedCompactedEnds.read(files, compacted, tag);
         archive.inspect(ends);
-        LogStarts starts = LogStarts.read(files, segments, checkpoint, tag);
+        InspectedLogStarts starts = InspectedLogStarts.read(files, segments, checkpoint, tag);
         int firstUnindexed =
                 checkpoint.map(read -> read.at().firstUnindexedSegment()).orElse(0);
         SegmentInspection inspection = new SegmentInspection(

@@ -32,8 +32,8 @@ final class SegmentInspection {
     private final SegmentStore store;
     private final LogVisitor visitor;
     private final int logTag;
-    private final LogStarts starts;
-    private final CompactedEnds compacted;
+    private final InspectedLogStarts starts;
+    private final InspectedCompactedEnds compacted;
     private final Optional<Checkpoint> checkpoint;
     /** Segments from this ordinal on may lack an index file: a killed process may not have written it yet. */
     private final int unindexedFrom;
@@ -44,8 +44,8 @@ final class SegmentInspection {
             SegmentStore store,
             LogVisitor visitor,
             int logTag,
-            LogStarts starts,
-            CompactedEnds compacted,
+            InspectedLogStarts starts,
+            InspectedCompactedEnds compacted,
             Optional<Checkpoint> checkpoint,
             int unindexedFrom) {
         this.store = store;

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  */
 final class SegmentTally {
     private final PartitionTable partitions = new PartitionTable();
-    private final LogStarts starts;
+    private final InspectedLogStarts starts;
     private long firstLsn = -1;
     private long endLsn = -1;
     private long records;
@@ -26,12 +26,12 @@ final class SegmentTally {
     long entries;
     int problems;
 
-    SegmentTally(LogStarts starts) {
+    SegmentTally(InspectedLogStarts starts) {
         this.starts = starts;
     }
 
     /** Tallies the batches listed in an index file. */
-    static SegmentTally of(SegmentIndex index, LogStarts starts) throws IOException {
+    static SegmentTally of(SegmentIndex index, InspectedLogStarts starts) throws IOException {
         SegmentTally tally = new SegmentTally(starts);
         index.forEach(entry -> {
             for (int row = entry.firstRow(); row < entry.firstRow() + entry.batches(); row++) {

@@ -3,7 +3,7 @@ package io.braid.log.keys;
 import io.braid.log.state.WouldBlockException;
 import io.braid.protocol.keys.KeyTerms;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ final class BatchKeys implements AutoCloseable {
             return BatchHeader.lastOffset(batch, at) + 1;
         }
         int before = tail.size();
-        try (RecordStream record = open(batch, at)) {
+        try (RecordInput record = open(batch, at)) {
             long maxBytes = Math.max(tailLimit, tail.usedBytes() + MAX_EXCESS_BYTES);
             int maxCopyBytes = BatchHeader.count(batch, at) >= SHARED_BATCH ? MAX_COPY_BYTES : SMALL_BYTES;
             int number = tail.number(topic);
@@ -153,17 +153,17 @@ final class BatchKeys implements AutoCloseable {
     }
 
     /** Returns the headers of a record whose key has been read, or empty if they are too large. */
-    private static Optional<ByteBuffer> readHeaders(RecordStream record) throws IOException {
+    private static Optional<ByteBuffer> readHeaders(RecordInput record) throws IOException {
         record.skipField();
         return record.remaining() > HeaderTerms.MAX_BYTES
                 ? Optional.empty()
                 : Optional.of(ByteBuffer.wrap(record.readBytes(record.remaining())));
     }
 
-    private RecordStream open(ByteBuffer batch, int at) throws IOException {
+    private RecordInput open(ByteBuffer batch, int at) throws IOException {
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         if (codec == CompressionType.NONE) {
-            return RecordStream.ofStored(batch, at, buffers);
+            return RecordInput.ofStored(batch, at, buffers);
         }
         ByteBuffer data = batch.slice(at + BatchHeader.SIZE, BatchHeader.sizeInBytes(batch, at) - BatchHeader.SIZE);
         boolean done = decompressor.decompress(codec, data, mayBlock ? Integer.MAX_VALUE : MAX_INLINE_BYTES, plain -> {
@@ -175,11 +175,11 @@ final class BatchKeys implements AutoCloseable {
         if (!done && !mayBlock) {
             throw new WouldBlockException();
         }
-        return done ? RecordStream.ofDecompressed(batch, at, decompressed) : RecordStream.ofStored(batch, at, buffers);
+        return done ? RecordInput.ofDecompressed(batch, at, decompressed) : RecordInput.ofStored(batch, at, buffers);
     }
 
     /** Starts the entry with the space and the term of the key, and returns the term's hash. */
-    private long readName(RecordStream record, int keyBytes) throws IOException {
+    private long readName(RecordInput record, int keyBytes) throws IOException {
         entry.position = 0;
         entry.put(Names.KEYS);
         if (KeyTerms.isLong(keyBytes)) {
@@ -192,7 +192,7 @@ final class BatchKeys implements AutoCloseable {
     }
 
     /** Returns the key's term. */
-    private byte[] readLongKey(RecordStream record, int keyBytes) throws IOException {
+    private byte[] readLongKey(RecordInput record, int keyBytes) throws IOException {
         int kept = Math.min(keyBytes, MAX_COPY_BYTES);
         key = key.length < kept ? new byte[kept] : key;
         record.read(key, kept);

@@ -4,7 +4,7 @@ import io.braid.log.erase.ErasedData;
 import io.braid.log.erase.ErasedRecords;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -116,7 +116,7 @@ final class ErasedEntries implements RunMerge.Filter {
         batch.put(headers).clear();
         long timestampMs = copy == null ? -1 : copy.timestampMs();
         BatchHeader.write(batch, 0, batch.limit(), offset, -1, offset, timestampMs, timestampMs, 1);
-        try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
             return record.next() && rule.test().isErased(record);
         }
     }

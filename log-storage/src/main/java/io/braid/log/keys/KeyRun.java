@@ -30,8 +30,8 @@ import org.apache.kafka.common.Uuid;
  *
  * <pre>
  * run         group*, directory, summary, footer
- * group       64 {@link Block}s (or fewer in the last group), and their {@link Fences} with a filter
- * directory   the {@link Fences} that locate those of the groups
+ * group       64 {@link Block}s (or fewer in the last group), and their {@link BlockFences} with a filter
+ * directory   the {@link BlockFences} that locate those of the groups
  * summary     varints: 1 if compression was tried or else 0, number of blocks, entries, size of the uncompressed entries, lowest and highest offset, {@link Vintage},
  *             number of samples, and for each its topic id, partition and offset
  * footer      "BRAIDKEY", length of the directory int32, length of the summary int32
@@ -79,7 +79,7 @@ final class KeyRun {
     final long minOffset;
     final long maxOffset;
     final Vintage vintage;
-    final Fences directory;
+    final BlockFences directory;
     final List<Sample> samples = new ArrayList<>();
 
     /** All entries come from the log below this LSN. */
@@ -116,7 +116,7 @@ final class KeyRun {
         }
         int directoryBytes = footer.getInt();
         int summaryBytes = footer.getInt();
-        this.directory = new Fences(part(this::read, position - summaryBytes - directoryBytes, directoryBytes));
+        this.directory = new BlockFences(part(this::read, position - summaryBytes - directoryBytes, directoryBytes));
         Bytes summary = new Bytes(part(this::read, position - summaryBytes, summaryBytes), 0);
         this.compressed = summary.get() == 1;
         this.blocks = (int) summary.get();
@@ -187,25 +187,25 @@ final class KeyRun {
     }
 
     /** Returns the fences of a group, and offers them to the cache. */
-    Fences group(int group, Source source) throws IOException {
+    BlockFences group(int group, Source source) throws IOException {
         CachedIndex cached = groups.get(group);
         if (cached == null) {
             cached = readGroup(group, source);
             budget.indexes().offer(groups, group, cached);
         }
         cached.onUsed();
-        return (Fences) cached;
+        return (BlockFences) cached;
     }
 
-    private Fences readGroup(int group, Source source) throws IOException {
-        return new Fences(part(source, directory.position(group), directory.length(group)));
+    private BlockFences readGroup(int group, Source source) throws IOException {
+        return new BlockFences(part(source, directory.position(group), directory.length(group)));
     }
 
     /** Reads the fences of all groups into the cache. Blocks. */
     void cacheGroups() throws IOException {
         for (int group = 0; group < directory.size; group++) {
             if (groups.get(group) == null) {
-                Fences fences = readGroup(group, this::read);
+                BlockFences fences = readGroup(group, this::read);
                 fences.onUsed();
                 budget.indexes().add(groups, group, fences);
             }
@@ -233,7 +233,7 @@ final class KeyRun {
         return block;
     }
 
-    private Block block(Fences group, int number, Source source) throws IOException {
+    private Block block(BlockFences group, int number, Source source) throws IOException {
         int fence = number % BLOCKS_PER_GROUP;
         byte[] stored = part(source, group.position(fence), group.length(fence));
         try {
@@ -262,7 +262,7 @@ final class KeyRun {
     /** Reads all entries in order, without using the cache. The caller holds a reference. Owned by one thread; blocks. */
     final class Scan {
         private final ReadAhead ahead = new ReadAhead();
-        private Fences group;
+        private BlockFences group;
         private int nextBlock;
 
         Block block;

@@ -28,9 +28,9 @@ final class KeyRunWriter implements AutoCloseable {
     private final boolean compresses;
     private final IoTask spaceCheck;
     private final Block.Builder block;
-    private final Fences.Builder directory = new Fences.Builder();
+    private final BlockFences.Builder directory = new BlockFences.Builder();
     private final List<KeyRun.Sample> samples = new ArrayList<>();
-    private Fences.Builder group = new Fences.Builder();
+    private BlockFences.Builder group = new BlockFences.Builder();
 
     // The last entry.
     private final Bytes name = new Bytes();
@@ -117,7 +117,7 @@ final class KeyRunWriter implements AutoCloseable {
     private void endGroup() throws IOException {
         long start = position;
         directory.add(start, write(group.finish()), name, partition, offset);
-        group = new Fences.Builder();
+        group = new BlockFences.Builder();
     }
 
     /** Writes a part and its CRC, and returns their length. */

@@ -4,7 +4,7 @@ import io.braid.log.read.PartitionView;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -204,7 +204,7 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
         long next = Long.MAX_VALUE;
         try (BufferSupplier buffers = BufferSupplier.create()) {
             for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
-                try (RecordStream record = RecordStream.ofStored(batches, at, buffers)) {
+                try (RecordInput record = RecordInput.ofStored(batches, at, buffers)) {
                     while (record.next()) {
                         if (record.offset() >= from) {
                             visitor.accept(record.offset());

@@ -2,7 +2,7 @@ package io.braid.log.keys;
 
 import io.braid.protocol.keys.KeyRecord;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ public final class RecordCopy {
     }
 
     /** Appends the copy of a record whose key has been read. Appends nothing if the value is malformed. */
-    static void write(ByteBuffer batch, int at, RecordStream record, Bytes out) throws IOException {
+    static void write(ByteBuffer batch, int at, RecordInput record, Bytes out) throws IOException {
         int valueBytes = record.readVarint();
         if (valueBytes > record.remaining()) {
             return;

@@ -50,7 +50,7 @@ final class RunLookup implements AutoCloseable {
         if (row > 0 && row < recent.size) {
             return new Cursor(recentNumber, row);
         }
-        Fences groups = run.directory;
+        BlockFences groups = run.directory;
         int group = hash == null ? groups.ceiling(name, partition, offset) : groups.ceiling(name, 0, 0);
         if (hash != null) {
             if (group == groups.size || !run.group(group, source).mayContain(hash.getAsLong())) {

@@ -1,7 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class RecordSearch {
      */
     static Optional<OffsetAndTimestamp> firstAtOrAfter(ByteBuffer batch, long timestampMs, long from, long end)
             throws IOException {
-        try (RecordStream record = RecordStream.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 if (record.offset() >= from && record.offset() < end && record.timestamp() >= timestampMs) {
                     return Optional.of(new OffsetAndTimestamp(
@@ -31,7 +31,7 @@ final class RecordSearch {
     /** Returns the first record with the highest timestamp among the batch's offsets in {@code [from, end)}. */
     static Optional<OffsetAndTimestamp> withMaxTimestamp(ByteBuffer batch, long from, long end) throws IOException {
         OffsetAndTimestamp best = null;
-        try (RecordStream record = RecordStream.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 if (record.offset() >= from
                         && record.offset() < end

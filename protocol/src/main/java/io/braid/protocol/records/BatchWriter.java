@@ -13,7 +13,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * Compresses a stream of records into a batch of bounded size, without holding any record on the heap. A large batch is built in direct
  * memory, whose exhaustion throws an {@link OutOfMemoryError} but does not stop the JVM. Used by one thread.
  */
-public final class BatchWriter implements RecordStream.Sink, AutoCloseable {
+public final class BatchWriter implements RecordInput.Sink, AutoCloseable {
     /** Batches up to this size are built on the heap. */
     private static final int HEAP_BYTES = 2 << 20;
 

@@ -48,7 +48,7 @@ class DecompressionTest {
         ByteBuffer batch = MemoryRecords.withRecords(7, Compression.of(codec).build(), records)
                 .buffer();
 
-        try (RecordStream stream = new RecordStream(batch, 0, Source.REQUEST, BufferSupplier.create())) {
+        try (RecordInput stream = new RecordInput(batch, 0, Source.REQUEST, BufferSupplier.create())) {
             for (int i = 0; i < records.length; i++) {
                 assertThat(stream.next()).isTrue();
                 assertThat(stream.offset()).isEqualTo(7 + i);

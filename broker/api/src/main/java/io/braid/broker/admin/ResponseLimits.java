@@ -99,7 +99,7 @@ public final class ResponseLimits {
                 return Optional.empty(); // clients would read the error response as a cluster without topics
             }
             ApiMessage failure = handlers.failure(request.apiVersion(), request.body(), Errors.forException(reason));
-            ErrorMessages.set(failure, request.apiVersion(), reason.getMessage());
+            AdminErrorMessages.set(failure, request.apiVersion(), reason.getMessage());
             return Optional.of(failure);
         }
 

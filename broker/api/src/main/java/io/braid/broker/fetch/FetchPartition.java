@@ -41,7 +41,7 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
     private long sentLastStable = -1;
     private long sentLogStart = -1;
 
-    private FetchSource source = PartitionSource.INSTANCE;
+    private FetchSource source = StoredPartitionSource.INSTANCE;
 
     private boolean inReadyList;
 

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The source of one fetched partition's records and offsets: {@link PartitionSource} for an ordinary topic, or {@link
+ * The source of one fetched partition's records and offsets: {@link StoredPartitionSource} for an ordinary topic, or {@link
  * ViewSource} for a view.
  *
  * <p>A source may keep a position between fetches. One thread at a time uses it, in the order in which {@link FetchRound}
@@ -24,7 +24,7 @@ interface FetchSource {
     /** Returns the source for a topic, reusing {@code previous} if it still reads that topic at that isolation level. */
     static FetchSource of(TopicImage topic, FetchParams params, FetchSource previous, FetchService service) {
         if (!topic.isView()) {
-            return PartitionSource.INSTANCE;
+            return StoredPartitionSource.INSTANCE;
         }
         return previous instanceof ViewSource view && view.reader().reads(topic, params.committed())
                 ? previous

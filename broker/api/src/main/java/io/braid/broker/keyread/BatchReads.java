@@ -6,7 +6,7 @@ import io.braid.broker.produce.codec.BatchDecompressor;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.keys.KeyRecord;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -108,12 +108,12 @@ final class BatchReads {
         };
     }
 
-    private static byte[] field(RecordStream records) throws IOException {
+    private static byte[] field(RecordInput records) throws IOException {
         int length = records.readVarint();
         return length < 0 ? null : records.readBytes(length);
     }
 
-    private static int storedSize(RecordStream records) {
+    private static int storedSize(RecordInput records) {
         return Math.addExact(records.sizeInBytes(), ByteUtils.sizeOfVarint(records.sizeInBytes()));
     }
 
@@ -160,21 +160,21 @@ final class BatchReads {
                 scannedBytes += BatchDecompressor.MAX_BYTES;
             }
             scannedBytes += batch.limit() / SKIP_SPEEDUP;
-            try (RecordStream records = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+            try (RecordInput records = RecordInput.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
                 return extract(batch, records);
             }
         }
 
         private BatchWindow extractDecompressed(ByteBuffer batch, ByteBuffer plain, int slowness) {
             scannedBytes += (long) plain.remaining() * slowness / SKIP_SPEEDUP;
-            try (RecordStream records = RecordStream.ofDecompressed(batch, 0, plain)) {
+            try (RecordInput records = RecordInput.ofDecompressed(batch, 0, plain)) {
                 return extract(batch, records);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
-        private BatchWindow extract(ByteBuffer batch, RecordStream records) throws IOException {
+        private BatchWindow extract(ByteBuffer batch, RecordInput records) throws IOException {
             long from = BatchHeader.baseOffset(batch, 0);
             long to = BatchHeader.lastOffset(batch, 0) + 1;
             // A single key needs only the candidate, and the rest of the batch if that has another candidate.
@@ -218,7 +218,7 @@ final class BatchReads {
             return new BatchWindow(from, to, List.copyOf(matches));
         }
 
-        private KeyRecord copy(ByteBuffer batch, RecordStream records, byte[] key) throws IOException {
+        private KeyRecord copy(ByteBuffer batch, RecordInput records, byte[] key) throws IOException {
             int size = storedSize(records);
             if (large != null && size > windowBytes) {
                 large.admit(partition, records.offset(), key, size);

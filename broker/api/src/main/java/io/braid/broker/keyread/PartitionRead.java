@@ -14,7 +14,7 @@ import io.braid.log.read.PartitionView;
 import io.braid.protocol.keys.EncodedHeaders;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ final class PartitionRead extends ResolvedPartition {
             @Override
             public byte[] onBatch(ByteBuffer batch) throws IOException {
                 work.spend(batch.limit());
-                try (RecordStream records = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+                try (RecordInput records = RecordInput.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
                     while (records.next() && records.offset() <= offset) {
                         work.spend(records.sizeInBytes());
                         if (records.offset() == offset && !BatchHeader.isControl(batch, 0)) {

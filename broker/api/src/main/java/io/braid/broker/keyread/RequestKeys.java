@@ -1,6 +1,6 @@
 package io.braid.broker.keyread;
 
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ final class RequestKeys {
     }
 
     /** Returns the current record's key, which has then been read, or null if the request lacks it. */
-    byte[] match(RecordStream records) throws IOException {
+    byte[] match(RecordInput records) throws IOException {
         if (byContent == null) {
             index();
         }

@@ -164,7 +164,7 @@ public record MetadataHandler(
         int maxPartitions = maxPartitions(visible, view, version, memory);
         MetadataTopics topics = new MetadataTopics(view, version, KeyPlacementTag.isRequested(request));
         boolean operations = wantsOperations(version, request);
-        return new StreamedMetadataResponse(
+        return new ChunkedMetadataResponse(
                 frame(caller, version, request, view),
                 shown.cardinality(),
                 () -> select(all, shown, topic -> describe(caller, operations, topics, topic, maxPartitions)));

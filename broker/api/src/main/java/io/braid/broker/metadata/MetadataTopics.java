@@ -73,8 +73,8 @@ final class MetadataTopics {
         @Override
         public void addSize(MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
             withoutPartitions().addSize(size, cache, version);
-            size.addBytes(StreamedMetadataResponse.lengthSize(topic.partitionCount(), version)
-                    - StreamedMetadataResponse.lengthSize(0, version));
+            size.addBytes(ChunkedMetadataResponse.lengthSize(topic.partitionCount(), version)
+                    - ChunkedMetadataResponse.lengthSize(0, version));
             forEachPlacement((from, end, cycle) -> {
                 for (int i = 0; i < cycle.length; i++) {
                     size.addBytes(cycle[i].length * ((end - from - i - 1) / cycle.length + 1));
@@ -87,8 +87,8 @@ final class MetadataTopics {
             byte[] fields = encode(withoutPartitions());
             // The authorized operations and the empty tagged fields follow the partitions.
             int tail = fields.length - (version >= 8 ? Integer.BYTES : 0) - (version >= 9 ? 1 : 0);
-            out.writeByteArray(Arrays.copyOf(fields, tail - StreamedMetadataResponse.lengthSize(0, version)));
-            StreamedMetadataResponse.writeLength(out, topic.partitionCount(), version);
+            out.writeByteArray(Arrays.copyOf(fields, tail - ChunkedMetadataResponse.lengthSize(0, version)));
+            ChunkedMetadataResponse.writeLength(out, topic.partitionCount(), version);
             forEachPlacement((from, end, cycle) -> writePartitions(out, from, end, cycle));
             out.writeByteArray(Arrays.copyOfRange(fields, tail, fields.length));
         }

@@ -5,7 +5,7 @@ import io.braid.broker.share.DelaySyntax;
 import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,8 +110,8 @@ final class RecordRules {
     /** Lists the records that no queue could deliver at their time. */
     private static List<CheckedBatch.BadRecord> findInvalidDelays(ByteBuffer batch, BatchRules rules, long nowMs) {
         List<CheckedBatch.BadRecord> bad = new ArrayList<>();
-        try (RecordStream record =
-                new RecordStream(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record =
+                new RecordInput(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
             for (int i = 0; bad.size() < MAX_BAD_RECORDS && record.next(); i++) {
                 long timestampMs = rules.logAppendTime() ? nowMs : record.timestamp();
                 record.skipField();
@@ -132,8 +132,8 @@ final class RecordRules {
         List<CheckedBatch.BadRecord> bad = new ArrayList<>();
         Errors error = Errors.INVALID_RECORD;
         String message = "records of a compacted topic need a key";
-        try (RecordStream record =
-                new RecordStream(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record =
+                new RecordInput(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
             for (int i = 0; bad.size() < MAX_BAD_RECORDS && record.next(); i++) {
                 if (rules.keysRequired() && record.readVarint() < 0) {
                     bad.add(new CheckedBatch.BadRecord(i, null));

@@ -26,7 +26,7 @@ public final class ClientTelemetry implements Component {
             Supplier<ClusterImage> image,
             PushedMetrics pushed,
             Executor decoder) {
-        Subscriptions subscriptions = new Subscriptions(image);
+        MetricSubscriptions subscriptions = new MetricSubscriptions(image);
         this.pushed = pushed;
         this.get = new GetTelemetrySubscriptionsHandler(runtime, subscriptions, config.get(TelemetryKeys.MAX_BYTES));
         this.push = new PushTelemetryHandler(config, subscriptions, pushed, decoder);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Handles GetTelemetrySubscriptions, which assigns a client its instance id. The broker stores nothing about the client. */
-record GetTelemetrySubscriptionsHandler(NodeRuntime runtime, Subscriptions subscriptions, int maxBytes)
+record GetTelemetrySubscriptionsHandler(NodeRuntime runtime, MetricSubscriptions subscriptions, int maxBytes)
         implements RespondingHandler<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
     /** In order of preference. */
     static final List<Byte> CODECS = List.of(

@@ -37,7 +37,7 @@ public final class PushTelemetryHandler
 
     private static final Logger LOG = LoggerFactory.getLogger(PushTelemetryHandler.class);
 
-    private final Subscriptions subscriptions;
+    private final MetricSubscriptions subscriptions;
     private final PushedMetrics pushed;
     private final Executor decoder;
     private final int maxBytes;
@@ -46,7 +46,8 @@ public final class PushTelemetryHandler
     private final LongAdder rejected = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
-    PushTelemetryHandler(ConfigValues config, Subscriptions subscriptions, PushedMetrics pushed, Executor decoder) {
+    PushTelemetryHandler(
+            ConfigValues config, MetricSubscriptions subscriptions, PushedMetrics pushed, Executor decoder) {
         this.subscriptions = subscriptions;
         this.pushed = pushed;
         this.decoder = decoder;

@@ -1,10 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.ListenerKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.NodeKeys;
 import io.braid.broker.config.key.QuorumKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.key.TlsKeys;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.Listener;
@@ -119,7 +119,7 @@ record KafkaSettings(Map<String, String> texts, List<String> dropped) {
                         node.get(NodeKeys.LISTENERS).stream().map(Listener::name),
                         node.controllerListenerName().stream(),
                         Stream.of(ListenerConfig.ADMIN),
-                        node.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
+                        node.get(ApplicationListenerKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
                         node.get(MqttKeys.LISTENER).stream().map(address -> ListenerConfig.MQTT))
                 .flatMap(names -> names)
                 .toList();

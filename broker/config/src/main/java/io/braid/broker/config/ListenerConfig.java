@@ -1,10 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.ListenerKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.MqttTopicNames;
 import io.braid.broker.config.key.NodeKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.ConfigProblem;
 import io.braid.broker.config.value.ConfigTable;
@@ -75,7 +75,7 @@ public final class ListenerConfig {
 
     /** Returns the settings of {@code stream.listener}, if it is set. It is configured under the listener name STREAM. */
     public static Optional<ListenerConfig> ofStreams(ConfigValues values) {
-        return values.get(StreamKeys.LISTENER).map(address -> named(values, STREAM, address));
+        return values.get(ApplicationListenerKeys.LISTENER).map(address -> named(values, STREAM, address));
     }
 
     /** Returns the settings of {@code mqtt.listener}, if it is set. It is configured under the listener name MQTT. */

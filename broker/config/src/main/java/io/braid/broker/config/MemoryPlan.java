@@ -1,10 +1,10 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.broker.config.key.MemoryKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.NodeKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.key.TelemetryKeys;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.ConfigValues;
@@ -36,7 +36,7 @@ public record MemoryPlan(ConfigValues values, long heapBytes, long directBytes) 
             Map.entry(MemoryShare.COORDINATORS, CoordinatorKeys.STATE_MAX_HEAP_PERCENT),
             Map.entry(MemoryShare.STORED_COORDINATORS, CoordinatorKeys.LOAD_MAX_HEAP_PERCENT),
             Map.entry(MemoryShare.UNSENT_RESPONSES, MemoryKeys.RESPONSE_BUFFER_PERCENT),
-            Map.entry(MemoryShare.LIVE_STREAMS, StreamKeys.MEMORY_PERCENT),
+            Map.entry(MemoryShare.LIVE_STREAMS, ApplicationListenerKeys.MEMORY_PERCENT),
             Map.entry(MemoryShare.MQTT_CLIENTS, MqttKeys.MEMORY_PERCENT));
 
     private static final Map<MemoryShare, ConfigKey<Long>> BYTE_KEYS = Map.of(

@@ -1,5 +1,6 @@
 package io.braid.broker.config;
 
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.CoordinatorKeys;
 import io.braid.broker.config.key.KafkaKeys;
 import io.braid.broker.config.key.ListenerKeys;
@@ -9,7 +10,6 @@ import io.braid.broker.config.key.QuorumKeys;
 import io.braid.broker.config.key.RemoteStorageKeys;
 import io.braid.broker.config.key.ReplicationKeys;
 import io.braid.broker.config.key.RewriteKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.key.StreamsGroupKeys;
 import io.braid.broker.config.key.TlsKeys;
 import io.braid.broker.config.key.TopicDefaultKeys;
@@ -113,13 +113,14 @@ final class NodeConfigChecks {
                     ListenerKeys.PROTOCOLS,
                     "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
-        ListenerConfig.ofStreams(values).ifPresent(listener -> withoutSasl(StreamKeys.LISTENER, listener));
+        ListenerConfig.ofStreams(values).ifPresent(listener -> withoutSasl(ApplicationListenerKeys.LISTENER, listener));
         ListenerConfig.ofMqtt(values).ifPresent(listener -> withoutSasl(MqttKeys.LISTENER, listener));
         boolean mqtt = values.get(MqttKeys.LISTENER).isPresent();
-        for (ConfigKey<?> key : List.of(StreamKeys.TOKEN_KEYS_FILE, StreamKeys.ALLOWED_ORIGINS)) {
-            if (values.get(StreamKeys.LISTENER).isEmpty()
+        for (ConfigKey<?> key :
+                List.of(ApplicationListenerKeys.TOKEN_KEYS_FILE, ApplicationListenerKeys.ALLOWED_ORIGINS)) {
+            if (values.get(ApplicationListenerKeys.LISTENER).isEmpty()
                     && !values.text(key).isEmpty()
-                    && !(mqtt && key.equals(StreamKeys.TOKEN_KEYS_FILE))) {
+                    && !(mqtt && key.equals(ApplicationListenerKeys.TOKEN_KEYS_FILE))) {
                 reject(key, "applies only to stream.listener, which is not set; set it too");
             }
         }
@@ -127,7 +128,7 @@ final class NodeConfigChecks {
                         clients.stream().map(Listener::name),
                         values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES).stream(),
                         Stream.of(ListenerConfig.ADMIN),
-                        values.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
+                        values.get(ApplicationListenerKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM),
                         values.get(MqttKeys.LISTENER).stream().map(address -> ListenerConfig.MQTT))
                 .flatMap(names -> names)
                 .map(ListenerConfig::prefixFor)
@@ -196,7 +197,8 @@ final class NodeConfigChecks {
         if (roles.contains(Role.BROKER)) {
             addresses.clients().forEach(l -> distinct(users, NodeKeys.LISTENERS, l.address(), ""));
             distinct(users, NodeKeys.INTER_BROKER_LISTENER, addresses.interBroker(), "");
-            values.get(StreamKeys.LISTENER).ifPresent(address -> distinct(users, StreamKeys.LISTENER, address, ""));
+            values.get(ApplicationListenerKeys.LISTENER)
+                    .ifPresent(address -> distinct(users, ApplicationListenerKeys.LISTENER, address, ""));
             values.get(MqttKeys.LISTENER).ifPresent(address -> distinct(users, MqttKeys.LISTENER, address, ""));
         }
         if (roles.contains(Role.CONTROLLER)) {

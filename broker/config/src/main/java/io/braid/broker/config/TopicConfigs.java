@@ -127,7 +127,7 @@ public final class TopicConfigs {
         if (overrides.containsKey(enable) && node.get(RemoteStorageKeys.URL).isEmpty()) {
             return Optional.of(new ConfigProblem(enable, overrides.get(enable), RemoteStorageKeys.NEEDS_URL));
         }
-        return Stream.of(LocalRetention.TIME, LocalRetention.SIZE)
+        return Stream.of(LocalRetentionLimit.TIME, LocalRetentionLimit.SIZE)
                 .filter(limit -> overrides.containsKey(enable)
                         || overrides.containsKey(limit.local().name()))
                 .flatMap(limit -> limit.check(key -> effective(key, overrides, dynamic)).stream())
@@ -243,8 +243,8 @@ public final class TopicConfigs {
                 effective(TopicKeys.COMPRESSION, overrides, dynamic),
                 compaction(overrides, dynamic),
                 tiered,
-                tiered ? LocalRetention.TIME.limit(value) : -1,
-                tiered ? LocalRetention.SIZE.limit(value) : -1,
+                tiered ? LocalRetentionLimit.TIME.limit(value) : -1,
+                tiered ? LocalRetentionLimit.SIZE.limit(value) : -1,
                 effective(TopicKeys.KEY_INDEX, overrides, dynamic) && !overrides.containsKey(TopicKeys.VIEW_OF.name()),
                 Set.copyOf(effective(TopicKeys.KEY_INDEX_HEADERS, overrides, dynamic)),
                 schema(RecordPart.KEY, overrides, dynamic),

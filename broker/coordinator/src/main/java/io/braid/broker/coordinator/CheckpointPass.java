@@ -51,7 +51,7 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
      * @param declined whether records remain after it, because the state needs no checkpoint or does not fit in memory
      * @param interval the number of new records that justify the next checkpoint
      */
-    public record Result(Optional<LogPosition> checkpoint, boolean declined, long interval) {}
+    public record Result(Optional<CoordinatorPosition> checkpoint, boolean declined, long interval) {}
 
     private final Source source;
     private final RecordFormat<R> format;
@@ -62,8 +62,8 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
     private MemoryAccount account;
     private CoordinatorCore<R, Q> core;
     // The last batches that the checkpoint and the core include, or null.
-    private LogPosition saved;
-    private LogPosition replayed;
+    private CoordinatorPosition saved;
+    private CoordinatorPosition replayed;
     private long unsavedRecords;
 
     public CheckpointPass(
@@ -139,7 +139,7 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
         if (outdated || account.exceedsBudget()) {
             return false;
         }
-        replayed = LogPosition.of(batch);
+        replayed = CoordinatorPosition.of(batch);
         unsavedRecords += batch.nextOffset() - batch.baseOffset();
         core.onReplayed().forEach(this::compute);
         return true;
@@ -157,14 +157,14 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
         return unsavedRecords == 0;
     }
 
-    private boolean isInLog(LogPosition position) throws IOException {
+    private boolean isInLog(CoordinatorPosition position) throws IOException {
         ReplicaRecords log = source.records();
         if (!position.isWithin(log)) {
             return false;
         }
         ByteBuffer batch = log.reader().read(position.baseOffset(), 1, log.logEndOffset());
         return position.equals(
-                LogPosition.of(MemoryRecords.readableRecords(batch).firstBatch()));
+                CoordinatorPosition.of(MemoryRecords.readableRecords(batch).firstBatch()));
     }
 
     private void compute(Computation<Q> computation) {

@@ -28,7 +28,7 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
     }
 
     /** Returns the position of the checkpoint that {@link #restore} found. The replay starts there. */
-    default Optional<LogPosition> restoredPosition() {
+    default Optional<CoordinatorPosition> restoredPosition() {
         return Optional.empty();
     }
 
@@ -38,7 +38,7 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
      *
      * @param newRecords the number of records in the log after the last checkpoint
      */
-    default Optional<Function<LogPosition, Computation<Q>>> checkpoint(long newRecords, ClusterImage image) {
+    default Optional<Function<CoordinatorPosition, Computation<Q>>> checkpoint(long newRecords, ClusterImage image) {
         return Optional.empty();
     }
 
@@ -70,10 +70,10 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
     List<DeferredResponse<?>> onUnload(Errors error);
 
     /** Processes a client request or the result of a computation. */
-    Decision<R, Q> decide(Q request, ClusterImage image, long nowMs);
+    CoordinatorDecision<R, Q> decide(Q request, ClusterImage image, long nowMs);
 
     /** Processes expired deadlines. */
-    Decision<R, Q> tick(ClusterImage image, long nowMs);
+    CoordinatorDecision<R, Q> tick(ClusterImage image, long nowMs);
 
     /** Returns when {@link #tick} must run next. The result may be early, but is never late. */
     long nextDeadlineMs();

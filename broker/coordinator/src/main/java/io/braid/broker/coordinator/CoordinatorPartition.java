@@ -52,7 +52,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
      */
     @FunctionalInterface
     public interface Step<C, R, Q> {
-        Decision<R, Q> decide(C core, ClusterImage image, long nowMs);
+        CoordinatorDecision<R, Q> decide(C core, ClusterImage image, long nowMs);
     }
 
     private final String name;
@@ -369,7 +369,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         wakeAt(Math.min(wakeMs, Math.max(nowMs, quietUntilMs)));
     }
 
-    private void process(Decision<R, Q> decision, long nowMs) {
+    private void process(CoordinatorDecision<R, Q> decision, long nowMs) {
         writer.write(decision, nowMs);
         if (phase != Phase.ACTIVE) { // The append has failed immediately.
             decision.computations().forEach(computation -> computation.fail(unavailableError()));

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The inputs of one step of a core, and the {@link Decision} that it builds. Owned by the core's thread and used once.
+ * The inputs of one step of a core, and the {@link CoordinatorDecision} that it builds. Owned by the core's thread and used once.
  *
  * @param <R> the record type
  * @param <Q> the result type of computations
@@ -58,7 +58,7 @@ public abstract class DecisionBuilder<R, Q> {
         computations.add(computation);
     }
 
-    public Decision<R, Q> decision() {
-        return new Decision<>(records, responses, computations);
+    public CoordinatorDecision<R, Q> decision() {
+        return new CoordinatorDecision<>(records, responses, computations);
     }
 }

@@ -23,7 +23,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
     record Result(
             long logStartOffset,
             long nextOffset,
-            LogPosition last,
+            CoordinatorPosition last,
             long replayedFrom,
             long records,
             boolean outdated) {}
@@ -40,7 +40,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
 
     private boolean restoring;
     // The position of the restored checkpoint, or null.
-    private LogPosition restored;
+    private CoordinatorPosition restored;
     private volatile boolean cancelled;
 
     PartitionLoader(
@@ -123,7 +123,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
      * @param last the position of the last batch, or null if the log is empty
      * @param outdated whether any record uses an older layout
      */
-    void end(long logStartOffset, long nextOffset, LogPosition last, long count, boolean outdated) {
+    void end(long logStartOffset, long nextOffset, CoordinatorPosition last, long count, boolean outdated) {
         unlessCancelled(nowMs -> {
             long replayedFrom = restored == null ? logStartOffset : restored.nextOffset();
             host.onLoaded(new Result(logStartOffset, nextOffset, last, replayedFrom, count, outdated), nowMs);

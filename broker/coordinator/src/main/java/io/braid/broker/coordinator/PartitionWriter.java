@@ -34,7 +34,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         private int checksum;
 
         // Writes the checkpoint of the state after this batch, or is null.
-        private Function<LogPosition, Computation<Q>> checkpoint;
+        private Function<CoordinatorPosition, Computation<Q>> checkpoint;
     }
 
     private final CoordinatorLog log;
@@ -49,7 +49,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
 
     private long inFlightBytes;
     // The last committed batch, or null if the log is empty.
-    private LogPosition committed;
+    private CoordinatorPosition committed;
     // The offset from which the next load would replay the log.
     private long checkpointOffset;
     private long idleMs = DeadlineHeap.NEVER;
@@ -76,7 +76,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     }
 
     /** Adds a decision's records to the next batch and holds its responses until that batch is committed. */
-    void write(Decision<R, Q> decision, long nowMs) {
+    void write(CoordinatorDecision<R, Q> decision, long nowMs) {
         decision.records().forEach(record -> batches.add(record, nowMs));
         if (!decision.records().isEmpty()) {
             boolean worthwhile = IDLE_SHARE * (newRecords() + decision.records().size()) >= core.checkpointInterval();
@@ -172,7 +172,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         }
         InFlightBatch flight = inFlight.remove();
         inFlightBytes -= flight.bytes;
-        committed = new LogPosition(baseOffset, nextOffset, flight.checksum);
+        committed = new CoordinatorPosition(baseOffset, nextOffset, flight.checksum);
         if (flight.checkpoint != null) {
             writeCheckpoint(flight.checkpoint);
         }
@@ -223,7 +223,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         });
     }
 
-    private void writeCheckpoint(Function<LogPosition, Computation<Q>> checkpoint) {
+    private void writeCheckpoint(Function<CoordinatorPosition, Computation<Q>> checkpoint) {
         checkpointOffset = committed.nextOffset();
         host.compute(checkpoint.apply(committed));
     }

@@ -30,15 +30,15 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
     private final Semaphore chunkPermits = new Semaphore(MAX_CHUNKS_IN_FLIGHT);
 
     /** The position of the checkpoint until its batch has been found, and then null. */
-    private LogPosition checkpoint;
+    private CoordinatorPosition checkpoint;
 
-    private LogPosition last;
+    private CoordinatorPosition last;
     private long count;
     private boolean outdated;
     private boolean failed;
 
     /** @param checkpoint the position after which the replay starts, or null to replay the entire log */
-    RecordSink(RecordFormat<R> format, LogPosition checkpoint, PartitionLoader<R, ?> loader) {
+    RecordSink(RecordFormat<R> format, CoordinatorPosition checkpoint, PartitionLoader<R, ?> loader) {
         this.checkpoint = checkpoint;
         this.format = format;
         this.loader = loader;
@@ -50,7 +50,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
             List<R> records = new ArrayList<>();
             for (MutableRecordBatch batch :
                     MemoryRecords.readableRecords(batches).batches()) {
-                last = LogPosition.of(batch);
+                last = CoordinatorPosition.of(batch);
                 if (checkpoint != null) {
                     if (last.equals(checkpoint)) {
                         checkpoint = null;

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.record.GroupRecord;
 import io.braid.broker.group.record.TopicStarted;
@@ -164,7 +164,7 @@ public final class AddedPartitions {
         return topics == 0
                 ? 0
                 : GROUP_BYTES
-                        + Footprint.of(groupId)
-                        + (long) topics * (TOPIC_BYTES + Footprint.ofRepeatedNames(groupId.length()));
+                        + CoordinatorFootprint.of(groupId)
+                        + (long) topics * (TOPIC_BYTES + CoordinatorFootprint.ofRepeatedNames(groupId.length()));
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.page.MemberAssignment;
 import io.braid.broker.group.record.ClassicGroupChanged;
@@ -63,7 +63,7 @@ public final class ClassicGroup implements Group {
 
     ClassicGroup(String groupId, GroupConfig config) {
         this.groupId = groupId;
-        this.emptyBytes = GROUP_BYTES + 3 * Footprint.of(groupId);
+        this.emptyBytes = GROUP_BYTES + 3 * CoordinatorFootprint.of(groupId);
         this.rebalance = new ClassicRebalance(this, config.initialRebalanceDelayMs());
     }
 
@@ -132,12 +132,12 @@ public final class ClassicGroup implements Group {
 
     /** Returns the estimated heap usage of a record, which can outlive the members that it describes. */
     private static long bytesOf(ClassicGroupChanged record) {
-        long bytes = Footprint.of(record.protocolType()) + Footprint.of(record.protocol());
+        long bytes = CoordinatorFootprint.of(record.protocolType()) + CoordinatorFootprint.of(record.protocol());
         for (ClassicGroupChanged.Member member : record.members()) {
             bytes += WRITTEN_MEMBER_BYTES
-                    + Footprint.of(member.memberId())
-                    + Footprint.of(member.instanceId())
-                    + Footprint.of(member.clientId())
+                    + CoordinatorFootprint.of(member.memberId())
+                    + CoordinatorFootprint.of(member.instanceId())
+                    + CoordinatorFootprint.of(member.clientId())
                     + member.metadata().length
                     + member.assignment().length;
         }

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.record.ClassicProtocol;
 import java.util.ArrayList;
@@ -117,10 +117,10 @@ public final class ClassicMember {
             topicBytes = Math.max(topicBytes, SubscribedTopics.estimate(protocol.metadata()));
         }
         return MEMBER_BYTES
-                + Footprint.of(memberId)
-                + Footprint.of(instanceId)
-                + Footprint.of(clientId)
-                + Footprint.of(clientHost)
+                + CoordinatorFootprint.of(memberId)
+                + CoordinatorFootprint.of(instanceId)
+                + CoordinatorFootprint.of(clientId)
+                + CoordinatorFootprint.of(clientHost)
                 + bytesOf(protocols)
                 + topicBytes;
     }
@@ -129,7 +129,7 @@ public final class ClassicMember {
     public static long bytesOf(List<ClassicProtocol> protocols) {
         long bytes = 0;
         for (ClassicProtocol protocol : protocols) {
-            bytes += PROTOCOL_BYTES + Footprint.of(protocol.name()) + protocol.metadata().length;
+            bytes += PROTOCOL_BYTES + CoordinatorFootprint.of(protocol.name()) + protocol.metadata().length;
         }
         return bytes;
     }

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.group.store.OffsetChanges;
 import io.braid.image.TopicImage;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,7 +54,7 @@ public final class CommitAdmission {
         // Every record repeats the group id and the topic name, so a small request can produce huge batches.
         int names = groupId.length() + topic.name().length();
         recordBytes += RECORD_BYTES + names + (metadata == null ? 0 : metadata.length());
-        repeatedNameBytes += Footprint.ofRepeatedNames(names);
+        repeatedNameBytes += CoordinatorFootprint.ofRepeatedNames(names);
         if (!state.memory().mayQueue(groupId, user, repeatedNameBytes, nowMs)) {
             return Errors.INVALID_COMMIT_OFFSET_SIZE;
         }
@@ -83,7 +83,7 @@ public final class CommitAdmission {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
         // A flush may not end before the request does, so all its values must fit on the heap.
-        storedBytes += OffsetChanges.VALUE_BYTES + Footprint.of(metadata);
+        storedBytes += OffsetChanges.VALUE_BYTES + CoordinatorFootprint.of(metadata);
         boolean fits = state.memory().mayHold(groupId, user, storedBytes, nowMs)
                 && state.store().storage().admits(diskBytes, known, mayGrow || !metadata.isEmpty(), nowMs);
         return fits ? Errors.NONE : Errors.INVALID_COMMIT_OFFSET_SIZE;

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.record.CommittedOffset;
 import io.braid.image.TopicImage;
 import java.util.LinkedHashSet;
@@ -43,7 +43,7 @@ public final class GroupOffsets {
     GroupOffsets(String groupId, OffsetStore store) {
         this.groupId = groupId;
         this.store = store;
-        bytes = GROUP_BYTES + 2 * Footprint.of(groupId);
+        bytes = GROUP_BYTES + 2 * CoordinatorFootprint.of(groupId);
     }
 
     @FunctionalInterface
@@ -158,10 +158,10 @@ public final class GroupOffsets {
         } else {
             CommittedOffset previous = ((HeapOffsets) topicOffsets).put(partition, offset);
             size += previous == null ? 1 : 0;
-            bytes += Footprint.of(offset.metadata())
+            bytes += CoordinatorFootprint.of(offset.metadata())
                     + (previous == null
                             ? entryBytes(topic, topicOffsets.size() - 1)
-                            : -Footprint.of(previous.metadata()));
+                            : -CoordinatorFootprint.of(previous.metadata()));
         }
         return (int) (size - before);
     }
@@ -236,7 +236,7 @@ public final class GroupOffsets {
 
         CommittedOffset removed = ((HeapOffsets) topicOffsets).remove(partition);
         size--;
-        bytes -= entryBytes(topic, topicOffsets.size()) + Footprint.of(removed.metadata());
+        bytes -= entryBytes(topic, topicOffsets.size()) + CoordinatorFootprint.of(removed.metadata());
         if (topicOffsets.size() == 0) {
             byTopic.remove(topic);
         }
@@ -256,7 +256,7 @@ public final class GroupOffsets {
      * @param metadata null if the offset has none
      */
     static long growth(GroupOffsets offsets, String groupId, TopicImage topic, int partition, String metadata) {
-        long metadataBytes = metadata == null ? 0 : Footprint.of(metadata);
+        long metadataBytes = metadata == null ? 0 : CoordinatorFootprint.of(metadata);
         if (offsets == null) {
             GroupOffsets empty = new GroupOffsets(groupId);
             return empty.bytes + empty.entryBytes(topic.name(), 0) + metadataBytes;
@@ -275,13 +275,13 @@ public final class GroupOffsets {
         return metadataBytes
                 + (previous == null
                         ? offsets.entryBytes(topic.name(), topicOffsets.size())
-                        : -Footprint.of(previous.metadata()));
+                        : -CoordinatorFootprint.of(previous.metadata()));
     }
 
     /** Returns the heap bytes of a new offset, excluding metadata, if its topic already has {@code others} offsets. */
     private long entryBytes(String topic, int others) {
-        long container = others == 0 ? TOPIC_BYTES + Footprint.of(topic) : others == 1 ? MAP_BYTES : 0;
-        return container + OFFSET_BYTES + Footprint.ofRepeatedNames(groupId.length() + topic.length());
+        long container = others == 0 ? TOPIC_BYTES + CoordinatorFootprint.of(topic) : others == 1 ? MAP_BYTES : 0;
+        return container + OFFSET_BYTES + CoordinatorFootprint.ofRepeatedNames(groupId.length() + topic.length());
     }
 
     public int topicCount() {

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.record.GroupRecord;
 import io.braid.broker.group.record.GroupStarted;
@@ -222,6 +222,6 @@ public final class GroupStarts {
     }
 
     private static long bytes(GroupStarted record) {
-        return RECORD_BYTES + Footprint.of(record.groupId()) + Footprint.of(record.scope());
+        return RECORD_BYTES + CoordinatorFootprint.of(record.groupId()) + CoordinatorFootprint.of(record.scope());
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorState;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
@@ -64,8 +64,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final ArrayDeque<String> changed = new ArrayDeque<>();
 
     /** The offsets that changed recently, for the links of other clusters. */
-    private final ChangeJournal<Change> journal =
-            new ChangeJournal<>(change -> (int) (Footprint.of(change.group()) + Footprint.of(change.topic())));
+    private final ChangeJournal<Change> journal = new ChangeJournal<>(
+            change -> (int) (CoordinatorFootprint.of(change.group()) + CoordinatorFootprint.of(change.topic())));
 
     private long offsetCount;
 

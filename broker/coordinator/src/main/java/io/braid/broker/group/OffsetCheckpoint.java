@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.group.record.GroupRecord;
 import io.braid.protocol.message.ByteReader;
@@ -44,7 +44,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param runs the runs with the values of the stored offsets, newest first
  */
-public record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<Overflow> overflows) {
+public record OffsetCheckpoint(CoordinatorPosition position, List<Long> runs, Heap heap, List<Overflow> overflows) {
     private static final byte VERSION = 1;
 
     /** Used only if there are overflows, so that older releases can read all other checkpoints. */
@@ -114,7 +114,7 @@ public record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap,
 
         ByteReader in = new ByteReader(body);
         in.readByte();
-        LogPosition position = new LogPosition(in.readSigned(), in.readSigned(), in.readSignedInt());
+        CoordinatorPosition position = new CoordinatorPosition(in.readSigned(), in.readSigned(), in.readSignedInt());
         List<Long> runs = in.readList(ByteReader::readLong);
         List<GroupRecord> records = in.readList(from -> layout.read(from.readBytes(), from.readBytes()));
         List<Topic> topics = in.readList(from ->

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.record.OffsetCommitted;
 import io.braid.broker.group.record.OffsetPending;
 import io.braid.image.ClusterImage;
@@ -65,7 +65,7 @@ final class OverflowListing implements OffsetReads.Scan {
     private void add(OffsetCommitted found) {
         if (topics.isEmpty() || !topics.get(topics.size() - 1).name().equals(found.topic())) {
             topics.add(new OffsetFetchResponseTopics().setName(found.topic()).setTopicId(found.topicId()));
-            bytes += TOPIC_BYTES + Footprint.of(found.topic());
+            bytes += TOPIC_BYTES + CoordinatorFootprint.of(found.topic());
         }
         OffsetFetchResponsePartitions partition = FetchOffsets.withoutOffset(found.partition());
         if (unstable.contains(new TopicIdPartition(found.topicId(), found.partition(), found.topic()))) {
@@ -74,6 +74,6 @@ final class OverflowListing implements OffsetReads.Scan {
             FetchOffsets.fill(partition, found.offset());
         }
         topics.get(topics.size() - 1).partitions().add(partition);
-        bytes += FetchOffsets.PARTITION_BYTES + Footprint.of(partition.metadata());
+        bytes += FetchOffsets.PARTITION_BYTES + CoordinatorFootprint.of(partition.metadata());
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class PendingMembers {
 
     /** Returns the estimated heap usage of one id. */
     static long bytesOf(String memberId) {
-        return ENTRY_BYTES + Footprint.of(memberId);
+        return ENTRY_BYTES + CoordinatorFootprint.of(memberId);
     }
 
     long bytes() {

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.record.CommittedOffset;
 import io.braid.broker.group.record.GroupRecord;
@@ -62,7 +62,7 @@ public final class PendingOffsets {
         byGroup.computeIfAbsent(record.groupId(), id -> new LinkedHashMap<>()).put(record.producerId(), offsets);
         if (offsets.isEmpty() && !memberId.isEmpty() && memberId.length() <= MAX_COMMITTER_LENGTH) {
             producer.committers.put(record.groupId(), memberId);
-            memory.add(record.groupId(), Footprint.of(memberId));
+            memory.add(record.groupId(), CoordinatorFootprint.of(memberId));
         } else if (!memberId.equals(producer.committers.get(record.groupId()))) {
             forgetCommitter(producer, record.groupId());
         }
@@ -97,7 +97,7 @@ public final class PendingOffsets {
     private void forgetCommitter(OfProducer producer, String groupId) {
         String memberId = producer.committers.remove(groupId);
         if (memberId != null) {
-            memory.add(groupId, -Footprint.of(memberId));
+            memory.add(groupId, -CoordinatorFootprint.of(memberId));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.TopicResumePoints.Owned;
 import io.braid.image.TopicImage;
@@ -150,6 +150,6 @@ public final class ResumePoints {
     }
 
     private static long bytes(String groupId, Owned owned) {
-        return Footprint.of(groupId) + owned.bytes();
+        return CoordinatorFootprint.of(groupId) + owned.bytes();
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.record.CommittedOffset;
 import io.braid.broker.group.record.OffsetRemoved;
 import io.braid.protocol.scan.RangeSet;
@@ -145,6 +145,6 @@ public final class StoredOffsets extends IndexedOffsets {
 
     /** Returns the estimated heap usage, excluding unflushed values. */
     long bytes() {
-        return OBJECT_BYTES + Footprint.of(name) + (long) OffsetPage.BYTES * pages.size();
+        return OBJECT_BYTES + CoordinatorFootprint.of(name) + (long) OffsetPage.BYTES * pages.size();
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
 import java.util.LinkedHashSet;
@@ -31,7 +31,7 @@ public final class TopicResumePoints {
 
         long bytes() {
             return POINT_BYTES
-                    + Footprint.of(memberId)
+                    + CoordinatorFootprint.of(memberId)
                     + point.namedExceptions().bytes()
                     + (long) INDEXED_RANGE_BYTES * point.partitions().rangeCount()
                     + (long) POSITION_BYTES

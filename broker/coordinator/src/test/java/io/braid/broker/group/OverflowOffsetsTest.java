@@ -2,7 +2,7 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.decision.CommitOffsets;
 import io.braid.broker.group.decision.CoreDriver;
@@ -204,7 +204,7 @@ class OverflowOffsetsTest {
         OffsetBounds bounds = new OffsetBounds();
         bounds.cover(offset);
         OffsetCheckpoint checkpoint = new OffsetCheckpoint(
-                new LogPosition(10, 12, -4),
+                new CoordinatorPosition(10, 12, -4),
                 List.of(),
                 new OffsetCheckpoint.Heap(List.of(), List.of(), 8, 3),
                 List.of(new OffsetCheckpoint.Overflow("g", 7, 9, bounds)));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.decision.CommitOffsets;
 import io.braid.broker.group.decision.CommitOffsetsInTransaction;
@@ -546,7 +546,7 @@ class StoredOffsetsTest {
                 8,
                 3);
 
-        byte[] bytes = new OffsetCheckpoint(new LogPosition(10, 12, -4), List.of(0xABL), heap, List.of())
+        byte[] bytes = new OffsetCheckpoint(new CoordinatorPosition(10, 12, -4), List.of(0xABL), heap, List.of())
                 .encode(world.codec.layout());
 
         assertThat(HexFormat.of().formatHex(bytes))

@@ -78,7 +78,7 @@ public final class Page {
         List<Oversized> oversized = new ArrayList<>(0);
         int[] bytes = {0};
         long[] limit = {Long.MAX_VALUE};
-        long scanned = RecordScan.forEach(
+        long scanned = FetchedRecordScan.forEach(
                 fetched,
                 from,
                 record -> {

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.http.api.AllowedOrigins;
+import io.braid.broker.http.api.ApplicationApi;
 import io.braid.broker.http.api.Dispatcher;
 import io.braid.broker.http.api.HttpAuthenticator;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.StreamApi;
 import io.braid.protocol.network.DescriptorBudget;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.SharedBudget;
@@ -57,11 +57,11 @@ class SlowClientsTest {
                                 .thenApply(body -> Response.json(Map.of("bytes", body.available())))),
                 route("hang", call -> call.content().get().thenCompose(body -> new CompletableFuture<>())),
                 route("poll", call -> call.longPoll().get().thenApply(lost -> Response.json(Map.of()))));
-        StreamApi api = new StreamApi(
+        ApplicationApi api = new ApplicationApi(
                 routes,
                 dispatcher,
                 new AllowedOrigins(List.of(), List.of()),
-                new StreamApi.Logins(new HttpAuthenticator(false, false, null), Optional.empty(), null),
+                new ApplicationApi.Logins(new HttpAuthenticator(false, false, null), Optional.empty(), null),
                 1 << 20,
                 SharedBudget.UNLIMITED,
                 status -> {});

@@ -18,8 +18,8 @@ import io.braid.broker.mirror.driver.CopyEnds;
 import io.braid.broker.mirror.driver.Drivers;
 import io.braid.broker.mirror.driver.LedCopies;
 import io.braid.broker.mirror.driver.UnsettledCopies;
-import io.braid.broker.mirror.fetch.FetchLimits;
 import io.braid.broker.mirror.fetch.Fetchers;
+import io.braid.broker.mirror.fetch.LinkFetchLimits;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
@@ -93,7 +93,7 @@ public final class Mirroring implements Component {
                 settings,
                 BraidChanges::open,
                 node.logins(),
-                FetchLimits.of(fetchBytes),
+                LinkFetchLimits.of(fetchBytes),
                 skipped));
         copyEnds = new CopyEnds(node.id(), node.metadata(), new LedCopies(shards), node.peers());
         syncs = syncs(node, copyEnds, settings);

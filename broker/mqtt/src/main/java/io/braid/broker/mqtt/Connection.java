@@ -66,7 +66,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Session session;
     Publisher publisher;
     Outbox outbox;
-    Subscriptions subscriptions;
+    SessionSubscriptions subscriptions;
 
     /** Whether the client has received a successful CONNACK. */
     private boolean accepted;
@@ -270,7 +270,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         throw Reason.TAKEN_OVER.because("the connection has ended");
                     }
                     outbox = new Outbox(this, request.window);
-                    subscriptions = new Subscriptions(this);
+                    subscriptions = new SessionSubscriptions(this);
                     session = new Session(this, access.owner() + "/" + clientId, request.expirySeconds, will);
                     return session.claim(header.isCleanSession());
                 })

@@ -7,7 +7,7 @@ import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.SslKeys;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.broker.quota.HolderQuotas;
-import io.braid.broker.token.StreamToken;
+import io.braid.broker.token.ApplicationToken;
 import io.braid.broker.token.TokenScope;
 import io.braid.broker.token.TokenVerifier;
 import io.braid.protocol.Principal;
@@ -124,7 +124,7 @@ public record Logins(
                 Identity.permanent(user), from, owner, name, confinement(name), Optional.empty(), quota(user, owner));
     }
 
-    private Access holder(StreamToken token, InetSocketAddress from) {
+    private Access holder(ApplicationToken token, InetSocketAddress from) {
         if (token.scope().isEmpty()) {
             return Access.ofUser(token.issuer(), from);
         }

@@ -73,8 +73,8 @@ public final class MqttServer implements AutoCloseable {
     final MqttServices services;
     final Logins logins;
     final ConfigValues values;
-    final Routes routes;
-    final Sweeper sweeper;
+    final NameRoutes routes;
+    final SessionSweeper sweeper;
     final RetainedMoves moves;
 
     /** The latest connection of each session on this node. */
@@ -94,13 +94,13 @@ public final class MqttServer implements AutoCloseable {
         this.services = services;
         this.logins = logins;
         this.values = logins.values();
-        this.routes = Routes.of(values.get(MqttKeys.ROUTES), values.get(MqttKeys.DEFAULT_TOPIC));
+        this.routes = NameRoutes.of(values.get(MqttKeys.ROUTES), values.get(MqttKeys.DEFAULT_TOPIC));
         this.topics = new MqttTopics(services, routes);
         this.acceptLoop = services.metadata().runtime().eventLoops("mqtt-acceptor", 1);
         this.loops = services.metadata().runtime().eventLoops("mqtt-network", threads);
         loops.forEach(loop -> workers.put(loop, new Worker(this, loop)));
         this.first = workers.values().iterator().next();
-        this.sweeper = new Sweeper(first);
+        this.sweeper = new SessionSweeper(first);
         this.moves = new RetainedMoves(first);
         this.watch = new SessionWatch(first);
     }
@@ -195,7 +195,7 @@ public final class MqttServer implements AutoCloseable {
                 .map(state -> new SessionInfo(
                         key[0],
                         key[1],
-                        state.connected() && Sweeper.isRunning(first.image(), state),
+                        state.connected() && SessionSweeper.isRunning(first.image(), state),
                         state.brokerId(),
                         state.address(),
                         state.sinceMs(),

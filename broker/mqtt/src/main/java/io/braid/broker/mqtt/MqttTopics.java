@@ -37,7 +37,7 @@ final class MqttTopics {
     private final List<String> names = new ArrayList<>(List.of(MqttTopicNames.SESSIONS));
     private CompletableFuture<?> creating = CompletableFuture.completedFuture(null); // guarded by this
 
-    MqttTopics(MqttServices services, Routes routes) {
+    MqttTopics(MqttServices services, NameRoutes routes) {
         this.services = services;
         routes.topics().forEach(topic -> names.addAll(List.of(topic, MqttTopicNames.retained(topic))));
     }

@@ -13,19 +13,19 @@ final class RouteHistory {
     /** Covers a rolling restart, during which some brokers still write to the former topics. */
     private static final long OVERLAP_MS = 3_600_000;
 
-    final Routes current;
+    final NameRoutes current;
 
     /** The earliest time at which each ends. */
-    private Map<Routes, Long> former = Map.of();
+    private Map<NameRoutes, Long> former = Map.of();
 
-    RouteHistory(Routes current) {
+    RouteHistory(NameRoutes current) {
         this.current = current;
     }
 
     /** Returns the topics of the former routes. */
     List<String> resume(List<StoredRoutes> stored, long nowMs) {
         for (StoredRoutes one : stored) {
-            Routes routes = Routes.of(one);
+            NameRoutes routes = NameRoutes.of(one);
             if (!routes.equals(current)) {
                 former = new LinkedHashMap<>(former);
                 former.put(routes, one.untilMs() == 0 ? nowMs + OVERLAP_MS : one.untilMs());

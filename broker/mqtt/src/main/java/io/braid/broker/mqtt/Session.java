@@ -120,7 +120,7 @@ final class Session {
 
     private boolean isInUseElsewhere(SessionStore.Stored old) {
         return old.state()
-                .filter(state -> state.connected() && Sweeper.isRunning(worker.image(), state))
+                .filter(state -> state.connected() && SessionSweeper.isRunning(worker.image(), state))
                 .isPresent();
     }
 

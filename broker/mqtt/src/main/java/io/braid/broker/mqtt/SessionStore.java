@@ -38,7 +38,7 @@ final class SessionStore {
     static byte[] encode(SessionState state) {
         ByteWriter out = new ByteWriter();
         out.writeByte(FORMAT);
-        SessionCodecs.writeSessionState(out, state);
+        MqttSessionCodecs.writeSessionState(out, state);
         return out.toByteArray();
     }
 
@@ -48,7 +48,7 @@ final class SessionStore {
             return Optional.empty();
         }
         try {
-            return Optional.of(SessionCodecs.readSessionState(new ByteReader(value, 1, value.length - 1)));
+            return Optional.of(MqttSessionCodecs.readSessionState(new ByteReader(value, 1, value.length - 1)));
         } catch (MalformedException e) {
             return Optional.empty();
         }

@@ -4,7 +4,7 @@ import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.broker.operations.RequestSender;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Position;
 import io.braid.protocol.message.ShareExtensions;
@@ -243,7 +243,7 @@ final class SharedFeed {
         boolean[] oversized = {false};
         long scanned = budgetBytes[0] <= 0
                 ? 0
-                : RecordScan.forEach(
+                : FetchedRecordScan.forEach(
                         fetched,
                         offsets.first(),
                         record -> {

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class RouteHistoryTest {
     private static RouteHistory resumed(String topic, RouteHistory earlier, long nowMs) {
-        RouteHistory history = new RouteHistory(new Routes(List.of(), topic));
+        RouteHistory history = new RouteHistory(new NameRoutes(List.of(), topic));
         history.resume(earlier.snapshot(), nowMs);
         return history;
     }
 
     @Test
     void formerRoutesEndAnHourAfterASessionFirstSawTheirChange() {
-        RouteHistory first = new RouteHistory(new Routes(List.of(), "first"));
+        RouteHistory first = new RouteHistory(new NameRoutes(List.of(), "first"));
         RouteHistory third = resumed("third", resumed("third", resumed("second", first, 0), 1_000), 2_000);
 
         assertThat(third.expire(3_599_999)).isFalse();

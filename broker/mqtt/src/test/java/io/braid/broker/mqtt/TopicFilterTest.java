@@ -121,7 +121,7 @@ class TopicFilterTest {
 
     @Test
     void aSubscriptionReadsTheTopicOfEachOfItsNames() {
-        Routes routes = Routes.of(
+        NameRoutes routes = NameRoutes.of(
                 List.of(
                         new MqttKeys.Route("a/+/b", "first"),
                         new MqttKeys.Route("a/#", "second"),

@@ -1,9 +1,9 @@
 package io.braid.broker.start;
 
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import io.braid.broker.config.key.MqttKeys;
 import io.braid.broker.config.key.NodeKeys;
-import io.braid.broker.config.key.StreamKeys;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.HostPort;
 import io.braid.broker.config.value.Listener;
@@ -64,7 +64,8 @@ public final class ListenerPorts implements AutoCloseable {
                 reserveOne(NodeKeys.LISTENERS, listener, listener.address(), clients);
             }
             reserveOne(NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
-            config.get(StreamKeys.LISTENER).ifPresent(address -> reserveOne(StreamKeys.LISTENER, address));
+            config.get(ApplicationListenerKeys.LISTENER)
+                    .ifPresent(address -> reserveOne(ApplicationListenerKeys.LISTENER, address));
             config.get(MqttKeys.LISTENER).ifPresent(address -> reserveOne(MqttKeys.LISTENER, address));
         }
         if (config.node().isController()) {
@@ -123,7 +124,8 @@ public final class ListenerPorts implements AutoCloseable {
                             .map(one -> new Listener(one.name(), one.address().onAnyPort()).toString())
                             .collect(Collectors.joining(",")));
             addFree(options, NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
-            config.get(StreamKeys.LISTENER).ifPresent(address -> addFree(options, StreamKeys.LISTENER, address));
+            config.get(ApplicationListenerKeys.LISTENER)
+                    .ifPresent(address -> addFree(options, ApplicationListenerKeys.LISTENER, address));
             config.get(MqttKeys.LISTENER).ifPresent(address -> addFree(options, MqttKeys.LISTENER, address));
         }
         addFree(options, NodeKeys.CONTROLLER_LISTENER, listeners.controller());

@@ -24,7 +24,7 @@ import io.braid.broker.queue.core.TopicIo;
 import io.braid.broker.queue.core.UnloadedQueues;
 import io.braid.broker.queue.read.BatchWindows;
 import io.braid.broker.queue.read.LogScanner;
-import io.braid.broker.queue.read.Retention;
+import io.braid.broker.queue.read.QueueRetention;
 import io.braid.broker.queue.read.StatusReader;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
@@ -103,7 +103,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             ThreadTimer timer,
             CoordinatorMemory memory,
             BiFunction<ClusterImage, String, QueueSettings> settings,
-            Function<TopicImage, Retention> retention,
+            Function<TopicImage, QueueRetention> retention,
             DeadLetterTopics deadLetterTopics,
             QueueEvents events,
             CoordinatorEvents loads) {
@@ -111,14 +111,14 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             return shards.runtime().steadyMs();
         }
 
-        Retention retentionOf(Uuid topicId) {
-            return image.get().topic(topicId).map(retention).orElse(Retention.UNLIMITED);
+        QueueRetention retentionOf(Uuid topicId) {
+            return image.get().topic(topicId).map(retention).orElse(QueueRetention.UNLIMITED);
         }
     }
 
     private final Node node;
     private final QueueReads reads;
-    private final RetentionChecks retentionChecks;
+    private final QueueRetentionChecks retentionChecks;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
     private final Suspensions suspensions = new Suspensions();
     private final QueueBudget budget;
@@ -138,8 +138,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
         partitions = new CoordinatorPartitions<>(
                 QueueStateTopic.NAME, node.timer(), node.nodeId(), node.image(), this::createPartition);
         node.timer().every(FOLLOW_METADATA_MS, nowMs -> followMetadata());
-        retentionChecks = new RetentionChecks(node, reads, this::administer);
-        node.timer().every(RetentionChecks.INTERVAL_MS, nowMs -> retentionChecks.poll(this::ledShards));
+        retentionChecks = new QueueRetentionChecks(node, reads, this::administer);
+        node.timer().every(QueueRetentionChecks.INTERVAL_MS, nowMs -> retentionChecks.poll(this::ledShards));
     }
 
     private CoordinatorPartition<QueueCore, QueueRecord, QueueRequest<?>> createPartition(

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.config.value.Quantities;
 import io.braid.broker.config.value.Times;
 import io.braid.protocol.message.ShareExtensions;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
@@ -42,7 +42,7 @@ public record DelayHeader(String name, String value, DelaySyntax syntax) {
             Pattern.compile("\\d+(\\.0+)?|\\d{4,}\\.\\d+|\\d(\\.\\d+)?[eE]\\+?\\d{1,2}");
 
     /** Reads the rest of a record from its value on. Returns null if it has no delay header. */
-    public static DelayHeader read(RecordStream record, DelaySyntax syntax) throws IOException {
+    public static DelayHeader read(RecordInput record, DelaySyntax syntax) throws IOException {
         record.skipField();
         DelayHeader found = null;
         for (int left = record.readVarint(); left > 0; left--) {
@@ -71,7 +71,7 @@ public record DelayHeader(String name, String value, DelaySyntax syntax) {
     }
 
     /** Returns the start of a record's next field, and skips the rest. */
-    public static byte[] readStart(RecordStream record, int maxBytes) throws IOException {
+    public static byte[] readStart(RecordInput record, int maxBytes) throws IOException {
         int length = Math.max(0, record.readVarint());
         byte[] start = new byte[Math.min(length, maxBytes)];
         record.read(start, start.length);

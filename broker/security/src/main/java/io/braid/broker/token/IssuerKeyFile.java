@@ -1,6 +1,6 @@
 package io.braid.broker.token;
 
-import io.braid.broker.config.key.StreamKeys;
+import io.braid.broker.config.key.ApplicationListenerKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -37,7 +37,7 @@ public final class IssuerKeyFile {
         this.verifier = verifier;
         applied = read(List.of());
         if (!applied.problems().isEmpty()) {
-            throw new IOException(StreamKeys.TOKEN_KEYS_FILE.name() + "=" + file + ": "
+            throw new IOException(ApplicationListenerKeys.TOKEN_KEYS_FILE.name() + "=" + file + ": "
                     + applied.problems().get(0));
         }
         verifier.use(applied.keys());

@@ -52,7 +52,7 @@ public final class TokenVerifier {
     private final LongSupplier wallMs;
     private final Function<String, BooleanSupplier> users;
     private final Optional<IdentityProvider> provider;
-    private final Map<String, StreamToken> cache = new ConcurrentHashMap<>();
+    private final Map<String, ApplicationToken> cache = new ConcurrentHashMap<>();
     private final AtomicInteger cachedChars = new AtomicInteger();
     private volatile Map<String, Issuer> issuers = Map.of();
 
@@ -93,8 +93,8 @@ public final class TokenVerifier {
      *
      * @throws InvalidTokenException if the token is invalid; the result can fail with it too
      */
-    public CompletableFuture<StreamToken> verify(String encoded) {
-        StreamToken cached = cache.get(encoded);
+    public CompletableFuture<ApplicationToken> verify(String encoded) {
+        ApplicationToken cached = cache.get(encoded);
         if (cached != null && cached.issuer().valid().getAsBoolean()) {
             return CompletableFuture.completedFuture(cached);
         }
@@ -108,7 +108,7 @@ public final class TokenVerifier {
         });
     }
 
-    private CompletableFuture<StreamToken> decode(String encoded) {
+    private CompletableFuture<ApplicationToken> decode(String encoded) {
         require(
                 encoded.length() <= MAX_TOKEN_CHARS,
                 "the token exceeds " + MAX_TOKEN_CHARS + " characters; use a prefix instead of many topics");
@@ -143,7 +143,7 @@ public final class TokenVerifier {
         }
     }
 
-    private StreamToken accept(IdentityProvider.Verified token, Throwable failure) {
+    private ApplicationToken accept(IdentityProvider.Verified token, Throwable failure) {
         if (failure != null) {
             throw failure.getCause() instanceof SaslAuthenticationException invalid
                     ? new InvalidTokenException("the token is not valid for this listener: " + invalid.getMessage())
@@ -161,7 +161,7 @@ public final class TokenVerifier {
                             + IdentityProvider.SCOPE_CLAIM);
         }
         long expiryMs = expiryMs(token.claims());
-        return new StreamToken(
+        return new ApplicationToken(
                 new Identity(
                         new Principal(Principal.ANONYMOUS.type(), token.user()),
                         () -> wallMs.getAsLong() < expiryMs
@@ -181,7 +181,7 @@ public final class TokenVerifier {
         return expiryMs;
     }
 
-    private StreamToken accept(Issuer issuer, Map<String, ?> claims, String payload) {
+    private ApplicationToken accept(Issuer issuer, Map<String, ?> claims, String payload) {
         TokenScope scope = TokenScope.of(claims, REGISTERED_CLAIMS);
         long expiryMs = expiryMs(claims);
         require(
@@ -194,7 +194,7 @@ public final class TokenVerifier {
         String holder = TokenScope.string(claims, "sub")
                 .orElseGet(() -> UUID.nameUUIDFromBytes(payload.getBytes(StandardCharsets.US_ASCII))
                         .toString());
-        return new StreamToken(
+        return new ApplicationToken(
                 new Identity(issuer.user(), () -> wallMs.getAsLong() < expiryMs && isCurrent(issuer.key())),
                 new Principal("Holder", issuer.key().id() + " " + holder),
                 Optional.of(scope),

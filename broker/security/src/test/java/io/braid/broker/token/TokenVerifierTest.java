@@ -39,7 +39,7 @@ class TokenVerifierTest {
         verifier.use(List.of(new IssuerKey("app", SECRET, "ann")));
     }
 
-    private StreamToken verify(String token) {
+    private ApplicationToken verify(String token) {
         return verifier.verify(token).join();
     }
 
@@ -55,7 +55,7 @@ class TokenVerifierTest {
 
     @Test
     void tokenOfAnotherLibraryIsCachedUntilItExpires() {
-        StreamToken token = verify(FROM_PYTHON);
+        ApplicationToken token = verify(FROM_PYTHON);
         assertThat(token.scope().orElseThrow().keys()).containsExactly("ü");
         assertThat(verify(FROM_PYTHON)).isSameAs(token);
 
@@ -95,7 +95,7 @@ class TokenVerifierTest {
 
     @Test
     void fuzzedTokensAreRejectedOrKeepTheirMeaning() throws Exception {
-        StreamToken original = verify(FROM_PYTHON);
+        ApplicationToken original = verify(FROM_PYTHON);
         Random random = new Random(1);
         for (int i = 0; i < 3000; i++) {
             tryVerify(mutate(FROM_PYTHON, random))
@@ -112,7 +112,7 @@ class TokenVerifierTest {
         }
     }
 
-    private Optional<StreamToken> tryVerify(String token) {
+    private Optional<ApplicationToken> tryVerify(String token) {
         try {
             return Optional.of(verify(token));
         } catch (InvalidTokenException e) {

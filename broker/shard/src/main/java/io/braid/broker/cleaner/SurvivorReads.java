@@ -12,7 +12,7 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.read.PartitionView;
 import io.braid.log.remote.NotCachedException;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,7 +82,7 @@ public record SurvivorReads(ShardAccess shards, Executor readers) implements Com
                 EntryRun.takeBytes(view.read(end, PAGE_BYTES, true, compactedEnd, PooledByteBufAllocator.DEFAULT));
         try (BufferSupplier buffers = BufferSupplier.create()) {
             for (int at = 0; at < batches.limit() && end < limit; at += BatchHeader.sizeInBytes(batches, at)) {
-                try (RecordStream record = RecordStream.ofStored(batches, at, buffers)) {
+                try (RecordInput record = RecordInput.ofStored(batches, at, buffers)) {
                     // A marker can stand in the place of a removed record.
                     while (!BatchHeader.isControl(batches, at) && record.next()) {
                         if (record.offset() >= fromOffset && record.offset() < limit) {

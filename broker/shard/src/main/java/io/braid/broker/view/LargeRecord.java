@@ -4,7 +4,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.BatchWriter;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
     static final int MIN_BYTES = (int) Math.min(64 << 20, MemoryShare.DECOMPRESSION.bytes() / 16);
 
     /** Measures the current record, because its new length depends on the header count at its end. */
-    static LargeRecord measure(RecordStream record, SourceHeaders source) throws IOException {
+    static LargeRecord measure(RecordInput record, SourceHeaders source) throws IOException {
         int before = record.remaining();
         record.skipField();
         record.skipField();
@@ -36,7 +36,7 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
     }
 
     /** Reads the header count and the headers. Passes on the headers that the view keeps, and returns their number. */
-    private static int transferHeaders(RecordStream record, SourceHeaders source, RecordStream.Sink out)
+    private static int transferHeaders(RecordInput record, SourceHeaders source, RecordInput.Sink out)
             throws IOException {
         byte[] keyStart = new byte[SourceHeaders.MAX_KEY_BYTES];
         byte[] length = new byte[Long.BYTES];
@@ -63,7 +63,7 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
     /** Returns a batch that contains only this record, with the source headers added. */
     ByteBuffer toBatch(ByteBuffer bytes, int at, SourceHeaders source, BufferSupplier buffers) throws IOException {
 
-        try (RecordStream record = RecordStream.ofStored(bytes, at, buffers)) {
+        try (RecordInput record = RecordInput.ofStored(bytes, at, buffers)) {
             boolean found = false;
             while (!found && record.next()) {
                 found = record.offsetDelta() == offsetDelta;
@@ -82,7 +82,7 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
         }
     }
 
-    private void copy(RecordStream record, SourceHeaders source, BatchWriter out) throws IOException {
+    private void copy(RecordInput record, SourceHeaders source, BatchWriter out) throws IOException {
         byte[] offset = Long.toString(record.offset()).getBytes(StandardCharsets.US_ASCII);
         int allHeaders = headerCount + source.count();
         int addedBytes = source.count() == 0 ? 0 : source.size() + 1 + offset.length;

@@ -6,7 +6,7 @@ import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -72,7 +72,7 @@ final class TimestampSearch {
             return true;
         }
         long logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
-        try (RecordStream record = RecordStream.ofStored(next.bytes(), next.at(), buffers)) {
+        try (RecordInput record = RecordInput.ofStored(next.bytes(), next.at(), buffers)) {
             while (record.next()) {
                 if (record.timestamp() >= minimumMs && record.offset() >= logStart) {
                     found = Optional.of(new OffsetAndTimestamp(

@@ -7,7 +7,7 @@ import io.braid.log.read.OrderedBatch;
 import io.braid.log.table.FillerBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -182,7 +182,7 @@ final class ViewPass implements LogOrderReader.Sink {
 
     private boolean takeCompressed(OrderedBatch next) throws IOException {
         LargeRecord large = null;
-        try (RecordStream record = RecordStream.ofStored(next.bytes(), next.at(), buffers)) {
+        try (RecordInput record = RecordInput.ofStored(next.bytes(), next.at(), buffers)) {
             while (large == null && record.next()) {
                 if (!isWanted(record.offsetDelta())) {
                     continue;

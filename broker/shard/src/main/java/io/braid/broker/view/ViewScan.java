@@ -8,7 +8,7 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Optional;
@@ -226,7 +226,7 @@ final class ViewScan {
             throws IOException {
         // Collect the offsets first: the visitor may decompress the batch, and a thread may hold only one stream.
         BitSet deltas = new BitSet();
-        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 deltas.set(record.offsetDelta());
             }

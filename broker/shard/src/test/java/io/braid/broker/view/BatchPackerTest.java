@@ -3,7 +3,7 @@ package io.braid.broker.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.records.FetchedRecords;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,7 +56,7 @@ class BatchPackerTest {
     /** Adds the records of a stored batch with offsets from {@code offset} on, and returns how many fit. */
     private static int pack(BatchPacker packer, ByteBuffer stored, long offset, int epoch) throws IOException {
         int taken = 0;
-        try (RecordStream record = RecordStream.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
             for (; record.next(); taken++) {
                 byte[] bytes = new byte[record.remaining()];
                 record.read(bytes, bytes.length);
@@ -134,7 +134,7 @@ class BatchPackerTest {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 1 << 20, 5_000);
         pack(packer, stored, 0, 0);
         LargeRecord large;
-        try (RecordStream record = RecordStream.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
             record.next();
             large = LargeRecord.measure(record, HEADERS);
         }

@@ -1,8 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
@@ -165,7 +165,7 @@ public class HeartbeatBenchmark {
         execute(core.decide(request, image, nowMs));
     }
 
-    private void execute(Decision<GroupRecord, GroupRequest> decision) {
+    private void execute(CoordinatorDecision<GroupRecord, GroupRequest> decision) {
         decision.responses().forEach(DeferredResponse::send);
         List<Computation<GroupRequest>> computations = new ArrayList<>(decision.computations());
         computations.forEach(computation -> decide(computation.compute()));

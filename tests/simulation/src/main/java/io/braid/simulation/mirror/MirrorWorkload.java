@@ -1,6 +1,6 @@
 package io.braid.simulation.mirror;
 
-import io.braid.broker.mirror.fetch.FetchLimits;
+import io.braid.broker.mirror.fetch.LinkFetchLimits;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
@@ -73,10 +73,10 @@ public final class MirrorWorkload implements Workload {
         slowDown(random.between(200, 400) * standby.machines.size());
         // A few topics then take the paths of a link with thousands.
         if (!random.oneIn(3)) {
-            Probes.skip(MIRROR + "promote.Selection.isLarge", true);
+            Probes.skip(MIRROR + "promote.PromotionSelection.isLarge", true);
         }
         if (random.oneIn(3)) {
-            Probes.skip(MIRROR + "fetch.FetchLimits.of", new FetchLimits(1 << 20, 10));
+            Probes.skip(MIRROR + "fetch.LinkFetchLimits.of", new LinkFetchLimits(1 << 20, 10));
         }
     }
 

@@ -55,7 +55,11 @@ public final class MqttBugs {
                                 one.packetId(), one.source(), one.qos(), one.retain(), one.ids(), false);
                     }),
             bug("mqtt-two-owners", "a connection ignores a takeover on another node", "Session.onRecord", call -> null),
-            bug("mqtt-will-orphaned", "no node publishes the wills of a dead node", "Sweeper.isOrphan", call -> false),
+            bug(
+                    "mqtt-will-orphaned",
+                    "no node publishes the wills of a dead node",
+                    "SessionSweeper.isOrphan",
+                    call -> false),
             bug(
                     "mqtt-will-after-disconnect",
                     "DISCONNECT keeps the will",

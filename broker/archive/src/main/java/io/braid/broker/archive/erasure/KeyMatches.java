@@ -16,7 +16,7 @@ import io.braid.log.keys.KeyIndexView;
 import io.braid.log.keys.KeyLookup;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -172,7 +172,7 @@ final class KeyMatches {
         if (BatchHeader.isControl(batches, at)) {
             return;
         }
-        try (RecordStream record = RecordStream.ofStored(batches, at, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batches, at, BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 int keyBytes = record.readVarint();
                 Integer position = keyBytes < 0 || keyBytes > maxKeyBytes || record.offset() < logStartOffset

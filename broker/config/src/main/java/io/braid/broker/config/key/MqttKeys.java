@@ -44,7 +44,8 @@ public final class MqttKeys {
 
     public static final ConfigKey<List<String>> ALLOWED_ORIGINS = key(
             "mqtt.allowed.origins",
-            ConfigType.setOf("a list of origins, such as https://app.example.com, or *", StreamKeys::origin),
+            ConfigType.setOf(
+                    "a list of origins, such as https://app.example.com, or *", ApplicationListenerKeys::origin),
             "The origins of the web pages that may connect without a token or password.");
 
     public static final ConfigKey<String> DEVICE_USER = key(

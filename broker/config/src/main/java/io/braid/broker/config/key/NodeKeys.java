@@ -416,7 +416,10 @@ public final class NodeKeys {
                     "Delegation tokens",
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
                     declaredIn(DelegationTokenKeys.class)),
-            section("Live streams", "See [live streams](../guides/live-streams.md).", declaredIn(StreamKeys.class)),
+            section(
+                    "Live streams",
+                    "See [live streams](../guides/live-streams.md).",
+                    declaredIn(ApplicationListenerKeys.class)),
             section("MQTT", "See [MQTT](../guides/mqtt.md).", declaredIn(MqttKeys.class)),
             section("TLS between nodes", "", declaredIn(TlsKeys.class)),
             section(

@@ -1,6 +1,6 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.ClassicMember;
 import io.braid.broker.group.assignment.PartitionSet;
 import java.util.List;
@@ -32,8 +32,8 @@ public final class GroupFootprint {
     private long patternTopics;
 
     GroupFootprint(String groupId, Subscriptions subscriptions) {
-        this.groupBytes = GROUP_BYTES + 3 * Footprint.of(groupId);
-        this.memberBytes = MEMBER_BYTES + 3 * Footprint.ofRepeatedNames(groupId.length());
+        this.groupBytes = GROUP_BYTES + 3 * CoordinatorFootprint.of(groupId);
+        this.memberBytes = MEMBER_BYTES + 3 * CoordinatorFootprint.ofRepeatedNames(groupId.length());
         this.subscriptions = subscriptions;
     }
 
@@ -108,13 +108,13 @@ public final class GroupFootprint {
 
     private long of(String memberId, MemberSubscription subscription) {
         return memberBytes
-                + 4 * Footprint.of(memberId)
-                + 2 * Footprint.of(subscription.instanceId())
-                + Footprint.of(subscription.rackId())
-                + Footprint.of(subscription.clientId())
-                + Footprint.of(subscription.clientHost())
-                + 2 * Footprint.of(subscription.regex())
-                + Footprint.of(subscription.assignor())
+                + 4 * CoordinatorFootprint.of(memberId)
+                + 2 * CoordinatorFootprint.of(subscription.instanceId())
+                + CoordinatorFootprint.of(subscription.rackId())
+                + CoordinatorFootprint.of(subscription.clientId())
+                + CoordinatorFootprint.of(subscription.clientHost())
+                + 2 * CoordinatorFootprint.of(subscription.regex())
+                + CoordinatorFootprint.of(subscription.assignor())
                 + ofNames(subscription.topics())
                 + subscription
                         .classic()
@@ -127,13 +127,13 @@ public final class GroupFootprint {
     }
 
     private static long ofPattern(String regex, List<String> topics) {
-        return topics == null ? 0 : PATTERN_BYTES + Footprint.of(regex) + ofNames(topics);
+        return topics == null ? 0 : PATTERN_BYTES + CoordinatorFootprint.of(regex) + ofNames(topics);
     }
 
     private static long ofNames(List<String> names) {
         long bytes = 0;
         for (String name : names) {
-            bytes += Integer.BYTES + Footprint.of(name);
+            bytes += Integer.BYTES + CoordinatorFootprint.of(name);
         }
         return bytes;
     }

@@ -1,7 +1,7 @@
 package io.braid.broker.group.decision;
 
 import io.braid.broker.coordinator.Computation;
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.group.GroupRequest;
 import io.braid.broker.group.GroupState;
@@ -35,7 +35,7 @@ final class GroupCheckpoints {
     private final GroupState state;
     private final OffsetStore store;
     private final RecordLayout<GroupRecord> layout;
-    private LogPosition restored;
+    private CoordinatorPosition restored;
 
     GroupCheckpoints(GroupState state, RecordLayout<GroupRecord> layout) {
         this.state = state;
@@ -55,7 +55,7 @@ final class GroupCheckpoints {
     }
 
     /** Captures the state if a checkpoint is due. The result creates the computation that writes it. */
-    Optional<Function<LogPosition, Computation<GroupRequest>>> capture(long newRecords) {
+    Optional<Function<CoordinatorPosition, Computation<GroupRequest>>> capture(long newRecords) {
         long minRecords = store.storage().limits().checkpointRecords();
         boolean worthwhile = store.offsets() >= minRecords || store.hasCheckpoint();
         boolean due = store.isCheckpointWasteful() || newRecords >= interval();
@@ -133,7 +133,7 @@ final class GroupCheckpoints {
         restored = checkpoint.position();
     }
 
-    Optional<LogPosition> restoredPosition() {
+    Optional<CoordinatorPosition> restoredPosition() {
         return Optional.ofNullable(restored);
     }
 }

@@ -2,10 +2,10 @@ package io.braid.broker.group.decision;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.CoordinatorCore;
+import io.braid.broker.coordinator.CoordinatorDecision;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.DeadlineHeap;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
-import io.braid.broker.coordinator.LogPosition;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.EndedTransactions;
@@ -91,12 +91,13 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     }
 
     @Override
-    public Optional<LogPosition> restoredPosition() {
+    public Optional<CoordinatorPosition> restoredPosition() {
         return checkpoints.restoredPosition();
     }
 
     @Override
-    public Optional<Function<LogPosition, Computation<GroupRequest>>> checkpoint(long newRecords, ClusterImage image) {
+    public Optional<Function<CoordinatorPosition, Computation<GroupRequest>>> checkpoint(
+            long newRecords, ClusterImage image) {
         boolean possible = !expiry.isScanning() && state.sweeps().isFinished();
         return possible ? checkpoints.capture(newRecords) : Optional.empty();
     }
@@ -132,7 +133,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     }
 
     @Override
-    public Decision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
+    public CoordinatorDecision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
         DecisionContext context = newContext(image, nowMs);
         if (request instanceof GroupCall<?, ?> call && state.removals().isDeleting(call.groupId())) {
             context.fail(call.reply(), Errors.COORDINATOR_LOAD_IN_PROGRESS);
@@ -148,7 +149,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     /** Processes session timeouts, rebalance timeouts and offset expiry, and continues long tasks. */
     @Override
-    public Decision<GroupRecord, GroupRequest> tick(ClusterImage image, long nowMs) {
+    public CoordinatorDecision<GroupRecord, GroupRequest> tick(ClusterImage image, long nowMs) {
         DecisionContext context = newContext(image, nowMs);
         for (String groupId : deadlines.due(context.nowMs())) {
             state.group(groupId).ifPresent(group -> group.onDeadline(context));
@@ -173,7 +174,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     }
 
     /** Deletes the committed offsets of deleted topics. */
-    public Decision<GroupRecord, GroupRequest> onTopicsDeleted(
+    public CoordinatorDecision<GroupRecord, GroupRequest> onTopicsDeleted(
             Collection<TopicImage> topics, ClusterImage image, long nowMs) {
         DecisionContext context = newContext(image, nowMs);
         state.resumePoints().onTopicsDeleted(topics);
@@ -226,7 +227,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return new DecisionContext(state, image, lastMs, ids, ended, commits);
     }
 
-    private Decision<GroupRecord, GroupRequest> done(DecisionContext context) {
+    private CoordinatorDecision<GroupRecord, GroupRequest> done(DecisionContext context) {
         state.store().poll(lastMs, context::compute);
         state.updateAccount(cancelDeadline);
         if (context.rebalances() > 0) {

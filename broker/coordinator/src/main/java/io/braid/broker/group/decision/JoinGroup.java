@@ -1,7 +1,7 @@
 package io.braid.broker.group.decision;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ClassicMember;
@@ -208,7 +208,7 @@ public final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupRe
                     groupId(), from.user(), moreBytes - known.get().bytes(), Growth.EXISTING);
         }
         if (newGroup) {
-            moreBytes += group.bytes() + Footprint.of(request().protocolType());
+            moreBytes += group.bytes() + CoordinatorFootprint.of(request().protocolType());
         }
         return context.admits(groupId(), from.user(), moreBytes, Growth.NEW);
     }

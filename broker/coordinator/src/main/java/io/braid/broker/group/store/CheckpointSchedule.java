@@ -1,7 +1,7 @@
 package io.braid.broker.group.store;
 
 import io.braid.broker.coordinator.CheckpointPass;
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.ReplicaRecords;
 import io.braid.protocol.limit.RetryDelay;
 import java.util.Optional;
@@ -15,7 +15,7 @@ public final class CheckpointSchedule {
     private static final int DECLINED_RETRY_FACTOR = 32;
 
     private final long minRecords;
-    private Optional<LogPosition> checkpoint = Optional.empty();
+    private Optional<CoordinatorPosition> checkpoint = Optional.empty();
     private boolean unverified;
     private long interval;
     private long declinedRecords;
@@ -58,6 +58,7 @@ public final class CheckpointSchedule {
     }
 
     private long recordsToReplay(ReplicaRecords log) {
-        return log.highWatermark() - checkpoint.map(LogPosition::nextOffset).orElse(log.logStartOffset());
+        return log.highWatermark()
+                - checkpoint.map(CoordinatorPosition::nextOffset).orElse(log.logStartOffset());
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.group.store;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.record.CommittedOffset;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
@@ -49,7 +49,7 @@ public final class OffsetChanges {
     }
 
     public static long bytesOf(CommittedOffset offset) {
-        return offset == null ? 0 : VALUE_BYTES + Footprint.of(offset.metadata());
+        return offset == null ? 0 : VALUE_BYTES + CoordinatorFootprint.of(offset.metadata());
     }
 
     /** Returns the latest value of a key in these or any newer changes, or null. */

@@ -1,6 +1,6 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,12 +37,15 @@ record StreamsInstance(String processId, Optional<Endpoint> endpoint, List<Map.E
     /** Returns the estimated heap usage of a member's instance, including the group's indexes. */
     long bytes(String groupId, String memberId) {
         return INSTANCE_BYTES
-                + Footprint.ofRepeatedNames(groupId.length())
-                + 2 * Footprint.of(memberId)
-                + 2 * Footprint.of(processId)
-                + endpoint.map(address -> Footprint.of(address.host())).orElse(0L)
+                + CoordinatorFootprint.ofRepeatedNames(groupId.length())
+                + 2 * CoordinatorFootprint.of(memberId)
+                + 2 * CoordinatorFootprint.of(processId)
+                + endpoint.map(address -> CoordinatorFootprint.of(address.host()))
+                        .orElse(0L)
                 + tags.stream()
-                        .mapToLong(tag -> TAG_BYTES + Footprint.of(tag.getKey()) + Footprint.of(tag.getValue()))
+                        .mapToLong(tag -> TAG_BYTES
+                                + CoordinatorFootprint.of(tag.getKey())
+                                + CoordinatorFootprint.of(tag.getValue()))
                         .sum();
     }
 }

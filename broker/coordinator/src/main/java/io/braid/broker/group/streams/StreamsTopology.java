@@ -1,6 +1,6 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.group.assignment.PartitionList;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.image.ClusterImage;
@@ -61,7 +61,7 @@ public final class StreamsTopology {
                     topic.configs().forEach(config -> Collections.addAll(strings, config.getKey(), config.getValue()));
                 });
         return (2L + subtopology.copartitionGroups().size() + strings.size()) * ENTRY_BYTES
-                + strings.stream().mapToLong(Footprint::of).sum();
+                + strings.stream().mapToLong(CoordinatorFootprint::of).sum();
     }
 
     int epoch() {

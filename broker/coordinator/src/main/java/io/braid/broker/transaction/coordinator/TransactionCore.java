@@ -1,8 +1,8 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.CoordinatorCore;
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.DeadlineHeap;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.KeySweep;
 import io.braid.broker.coordinator.MemoryAccount;
@@ -109,7 +109,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     @Override
-    public Decision<TransactionRecord, TransactionRequest> decide(
+    public CoordinatorDecision<TransactionRecord, TransactionRequest> decide(
             TransactionRequest request, ClusterImage image, long nowMs) {
         TransactionContext context = newContext(image, nowMs);
         request.decide(context);
@@ -118,7 +118,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     @Override
-    public Decision<TransactionRecord, TransactionRequest> tick(ClusterImage image, long nowMs) {
+    public CoordinatorDecision<TransactionRecord, TransactionRequest> tick(ClusterImage image, long nowMs) {
         TransactionContext context = newContext(image, nowMs);
         for (String id : deadlines.due(context.nowMs())) {
             onDeadline(context, id);

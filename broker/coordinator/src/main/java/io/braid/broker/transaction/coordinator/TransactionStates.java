@@ -1,8 +1,8 @@
 package io.braid.broker.transaction.coordinator;
 
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.CoordinatorState;
-import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
     /** Returns the memory that the id's next state would add. A null state represents the id's removal. */
     private long growth(String transactionalId, TransactionState next) {
         TransactionState known = byId.get(transactionalId);
-        long idBytes = known == null || next == null ? ID_BYTES + 3 * Footprint.of(transactionalId) : 0;
+        long idBytes = known == null || next == null ? ID_BYTES + 3 * CoordinatorFootprint.of(transactionalId) : 0;
         return (next == null ? 0 : idBytes + bytes(next)) - (known == null ? 0 : idBytes + bytes(known));
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.braid.broker.coordinator.Computation;
-import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.DecisionContext;
@@ -169,7 +169,7 @@ public final class GroupHarness {
         nowMs = until;
     }
 
-    private void done(Decision<GroupRecord, GroupRequest> decision) {
+    private void done(CoordinatorDecision<GroupRecord, GroupRequest> decision) {
         log.addAll(decision.records());
         computations.addAll(decision.computations());
         decision.responses().forEach(DeferredResponse::send);

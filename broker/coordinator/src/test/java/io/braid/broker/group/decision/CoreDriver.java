@@ -2,8 +2,8 @@ package io.braid.broker.group.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.coordinator.Reply;
@@ -170,7 +170,7 @@ public final class CoreDriver {
         return sent;
     }
 
-    private void take(Decision<GroupRecord, GroupRequest> decision) {
+    private void take(CoordinatorDecision<GroupRecord, GroupRequest> decision) {
         log.addAll(decision.records());
         decision.responses().forEach(DeferredResponse::send);
         decision.computations().forEach(computation -> take(core.decide(computation.compute(), image(), nowMs)));

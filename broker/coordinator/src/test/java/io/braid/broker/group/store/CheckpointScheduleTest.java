@@ -3,7 +3,7 @@ package io.braid.broker.group.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.CheckpointPass;
-import io.braid.broker.coordinator.LogPosition;
+import io.braid.broker.coordinator.CoordinatorPosition;
 import io.braid.broker.coordinator.ReplicaRecords;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -34,7 +34,8 @@ class CheckpointScheduleTest {
     @CsvSource({"0, 1199, false", "0, 1200, true", "990, 1000, false", "1000, 1000, true", "0, 999, true"})
     void checkpointIsReplacedAfterItsIntervalOrWhenTheLogLosesItsBatch(long start, long end, boolean due) {
         schedule.onPassed(
-                new CheckpointPass.Result(Optional.of(new LogPosition(990, 1000, 0)), false, 200), log(0, 1000));
+                new CheckpointPass.Result(Optional.of(new CoordinatorPosition(990, 1000, 0)), false, 200),
+                log(0, 1000));
         assertThat(schedule.isDue(log(start, end))).isEqualTo(due);
     }
 

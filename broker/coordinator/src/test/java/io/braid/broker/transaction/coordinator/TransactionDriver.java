@@ -2,8 +2,8 @@ package io.braid.broker.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Join;
@@ -120,7 +120,7 @@ final class TransactionDriver {
         nowMs = Math.max(nowMs, end);
     }
 
-    private void take(Decision<TransactionRecord, TransactionRequest> decision) {
+    private void take(CoordinatorDecision<TransactionRecord, TransactionRequest> decision) {
         log.addAll(decision.records());
         decision.responses().forEach(DeferredResponse::send);
         while (!next.isEmpty()) {

@@ -67,7 +67,7 @@ public final class Dispatcher implements AutoCloseable {
     }
 
     /** Serves a request, and closes its admission when the response is sent or the stream has ended. */
-    void serve(Router router, Exchange exchange, Request request, Admission admission) {
+    void serve(Router router, Exchange exchange, Request request, RequestAdmission admission) {
         exchange.admit();
         inFlight.incrementAndGet();
         new Admitted(exchange, request, admission).start(router);
@@ -91,7 +91,7 @@ public final class Dispatcher implements AutoCloseable {
     private final class Admitted {
         private final Exchange exchange;
         private final Request request;
-        private final Admission admission;
+        private final RequestAdmission admission;
         private final Client client;
         private final CompletableFuture<Void> undelivered = new CompletableFuture<>();
         private final CompletableFuture<Response> outcome = new CompletableFuture<>();
@@ -104,7 +104,7 @@ public final class Dispatcher implements AutoCloseable {
 
         private volatile Future<?> timer;
 
-        Admitted(Exchange exchange, Request request, Admission admission) {
+        Admitted(Exchange exchange, Request request, RequestAdmission admission) {
             this.exchange = exchange;
             this.request = request;
             this.admission = admission;

@@ -108,7 +108,7 @@ public final class HttpApi implements HttpService {
     }
 
     /** A request that holds a slot until its response is sent, or until it waits or streams. */
-    private final class Slots implements Admission {
+    private final class Slots implements RequestAdmission {
         private final Identity identity;
         private final Lease slot;
         private final Lease pollSlot;

@@ -32,7 +32,7 @@ final class Upload {
     }
 
     /** Returns the body on the event loop. Any thread may call it. */
-    static CompletableFuture<ByteArrayInputStream> read(Exchange exchange, Admission admission) {
+    static CompletableFuture<ByteArrayInputStream> read(Exchange exchange, RequestAdmission admission) {
         Request request = exchange.request();
         String coding = request.list(HttpHeaderNames.CONTENT_ENCODING).orElse("");
         if (!coding.isEmpty() && !coding.equalsIgnoreCase("identity") && !Gzip.encodes(request)) {

@@ -37,7 +37,7 @@ public record ClusterRoutes(Cluster cluster, RecentTraffic history, String versi
                 Route.get("/v1/overview", this::overview),
                 Route.get("/v1/history", this::history, "minutes"),
                 Route.get("/v1/brokers", this::brokers),
-                Route.get("/v1/shards", call -> ShardList.page(cluster, call), "after", "limit"),
+                Route.get("/v1/shards", call -> ShardListRoute.page(cluster, call), "after", "limit"),
                 Route.get("/v1/quorum", call -> Quorum.describe(call.client()).thenApply(Quorum::toResponse)),
                 Route.get("/v1/configuration", this::configuration, "broker"));
     }

@@ -5,7 +5,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.record.read.RecordSource;
 import io.braid.broker.operations.GroupPartition;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ final class TimeLags {
         return source.peek(row.name().partition(), offset).thenCompose(fetched -> {
             bytesLeft.addAndGet(-Math.max(MIN_FETCH_BYTES, fetched.sizeBytes()));
             List<Long> times = new ArrayList<>();
-            long next = RecordScan.forEach(
+            long next = FetchedRecordScan.forEach(
                     fetched,
                     source.topic().isView() ? offset : Math.max(offset, fetched.logStart()),
                     record -> {

@@ -34,11 +34,11 @@ import org.apache.kafka.common.protocol.Errors;
 public final class QueueRoutes {
 
     private final Cluster cluster;
-    private final ShareGroups groups;
+    private final ShareGroupCalls groups;
 
     public QueueRoutes(Cluster cluster) {
         this.cluster = cluster;
-        this.groups = new ShareGroups(cluster);
+        this.groups = new ShareGroupCalls(cluster);
     }
 
     public List<Route> routes() {

@@ -29,13 +29,13 @@ import org.apache.kafka.common.acl.AclOperation;
 public final class WorkerRoutes {
     private final Cluster cluster;
     private final RecordSchemas schemas;
-    private final ShareGroups groups;
+    private final ShareGroupCalls groups;
     private final SubscriptionWriter subscriptions;
 
     public WorkerRoutes(Cluster cluster, RecordSchemas schemas) {
         this.cluster = cluster;
         this.schemas = schemas;
-        this.groups = new ShareGroups(cluster);
+        this.groups = new ShareGroupCalls(cluster);
         this.subscriptions = new SubscriptionWriter(cluster.metadata());
     }
 

@@ -16,8 +16,8 @@ import io.braid.broker.http.record.format.RecordSchemas;
 import io.braid.broker.http.record.format.StoredRecord;
 import io.braid.broker.http.record.format.ValueFormat;
 import io.braid.broker.http.record.read.KeyFilters;
-import io.braid.broker.http.record.read.PartitionEnds;
-import io.braid.broker.http.record.read.ReadAhead;
+import io.braid.broker.http.record.read.PageLeftovers;
+import io.braid.broker.http.record.read.PartitionEndTags;
 import io.braid.broker.http.record.read.RecordQuery;
 import io.braid.broker.http.record.read.RecordReading;
 import io.braid.broker.http.record.read.RecordSource;
@@ -32,7 +32,7 @@ import io.braid.broker.http.record.write.RecordBodies;
 import io.braid.broker.http.record.write.RecordParser;
 import io.braid.broker.http.record.write.RecordWriting;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
@@ -68,7 +68,7 @@ public final class RecordRoutes {
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
     private final ConcurrencyLimiter firstFetches = new ConcurrencyLimiter(MAX_FIRST_FETCHES);
     private final RecordBodies bodies;
-    private final ReadAhead readAhead;
+    private final PageLeftovers readAhead;
 
     public RecordRoutes(
             Cluster cluster,
@@ -81,7 +81,7 @@ public final class RecordRoutes {
         this.cluster = cluster;
         this.writer = writer;
         this.schemas = schemas;
-        this.readAhead = new ReadAhead(cluster);
+        this.readAhead = new PageLeftovers(cluster);
         this.bodies = new RecordBodies(schemas);
     }
 
@@ -111,12 +111,12 @@ public final class RecordRoutes {
     }
 
     private Route readRoute(boolean forApplications) {
-        RecordStreams streams = new RecordStreams(cluster, schemas, reader, readings, forApplications);
+        RecordEventStreams streams = new RecordEventStreams(cluster, schemas, reader, readings, forApplications);
         return new Route("GET", RECORDS, RecordQuery.PARAMETERS, call -> read(call, streams), RecordQuery::isShort)
                 .needs(Permission.READ_FILTERED_TOPIC);
     }
 
-    private CompletableFuture<Response> read(Call call, RecordStreams streams) {
+    private CompletableFuture<Response> read(Call call, RecordEventStreams streams) {
         boolean follows =
                 call.request().method().equals("GET") && call.request().acceptsEvents();
         return follows
@@ -195,7 +195,7 @@ public final class RecordRoutes {
 
     private static Optional<StoredRecord> at(long offset, Fetched fetched, RecordDecoder decoder) {
         List<StoredRecord> found = new ArrayList<>();
-        RecordScan.forEach(
+        FetchedRecordScan.forEach(
                 fetched,
                 offset,
                 record -> {
@@ -208,7 +208,7 @@ public final class RecordRoutes {
                     throw HttpError.of(
                             Errors.MESSAGE_TOO_LARGE,
                             "the record's batch exceeds " + Fetched.MAX_BYTES + " bytes or has a record with more than "
-                                    + RecordScan.MAX_HEADERS + " headers; read it with a Kafka client");
+                                    + FetchedRecordScan.MAX_HEADERS + " headers; read it with a Kafka client");
                 });
         return found.stream().findFirst();
     }
@@ -229,7 +229,7 @@ public final class RecordRoutes {
             if (topic.isEmpty() && !ConditionalWrite.allowsCreation(conditions)) {
                 throw ConditionalWrite.failed(
                         "topic " + name + " does not exist or was deleted; use If-Match: \"0\" to create it",
-                        new PartitionEnds.End(0, "0"));
+                        new PartitionEndTags.End(0, "0"));
             }
             return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
                     .thenCompose(to -> write(call, origin, to, records, topic.isEmpty()));
@@ -247,7 +247,7 @@ public final class RecordRoutes {
         if (ConditionalWrite.alwaysHolds(conditions, created)) {
             return writing.write();
         }
-        PartitionEnds ends = new PartitionEnds(call.client(), topic, writing.onlyPartition(), cluster::image);
+        PartitionEndTags ends = new PartitionEndTags(call.client(), topic, writing.onlyPartition(), cluster::image);
         CompletableFuture<Long> copiedEnd = ConditionalWrite.namesSource(conditions, tag)
                 ? new RecordSource(call.client(), topic)
                         .copiedEnds(List.of(ends.partition()))

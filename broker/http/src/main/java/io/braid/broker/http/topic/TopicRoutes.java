@@ -26,14 +26,14 @@ public final class TopicRoutes {
     private final TopicList list;
     private final LargeSums large;
     private final TopicTree tree;
-    private final TopicChanges changes;
+    private final TopicEdits changes;
 
     public TopicRoutes(Cluster cluster) {
         this.cluster = cluster;
         this.list = new TopicList(cluster);
         this.large = new LargeSums(cluster);
         this.tree = new TopicTree(cluster, large);
-        this.changes = new TopicChanges(cluster);
+        this.changes = new TopicEdits(cluster);
     }
 
     public List<Route> routes() {
@@ -60,7 +60,7 @@ public final class TopicRoutes {
                         DryRun.PARAMETER),
                 Route.get(
                         "/v1/topics/{topic}/partitions",
-                        call -> PartitionList.page(cluster, call),
+                        call -> PartitionListing.page(cluster, call),
                         "after",
                         "limit",
                         "withRecords"));

@@ -54,7 +54,7 @@ final class TrimRoute {
         // In this order, a record that arrives after the check follows the offsets, and is kept.
         return OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before)
                 .thenCompose(offsets ->
-                        TopicChanges.checkPreconditions(call, cluster, topic).thenApply(end -> offsets))
+                        TopicEdits.checkPreconditions(call, cluster, topic).thenApply(end -> offsets))
                 .thenCompose(offsets -> DryRun.isRequested(call)
                         ? estimate(call, topic.name(), offsets)
                         : new PartitionOperations(call.client())

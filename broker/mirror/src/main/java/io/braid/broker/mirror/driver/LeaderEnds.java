@@ -1,8 +1,8 @@
 package io.braid.broker.mirror.driver;
 
 import io.braid.broker.link.CopyEnd;
-import io.braid.broker.mirror.fetch.EndCheck;
-import io.braid.broker.mirror.fetch.Fetched;
+import io.braid.broker.mirror.fetch.SourceEndCheck;
+import io.braid.broker.mirror.fetch.SourcePartitionData;
 import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.sync.SourceCalls;
@@ -54,8 +54,8 @@ record LeaderEnds(SourceConnection leader, Set<Long> compared) {
     Map<TopicPartition, SourceEnd> read(List<Query> queries) {
         Map<TopicPartition, SourceEnd> ends = highWatermarks(queries);
         List<Query> unchecked = queries.stream()
-                .filter(query ->
-                        EndCheck.isNeeded(query.copy(), ends.get(query.name()).offset()))
+                .filter(query -> SourceEndCheck.isNeeded(
+                        query.copy(), ends.get(query.name()).offset()))
                 .toList();
         Consumer<Query> onDiverged =
                 query -> ends.put(query.name(), new SourceEnd(query.copy().endOffset(), true));
@@ -118,11 +118,11 @@ record LeaderEnds(SourceConnection leader, Set<Long> compared) {
             }
             List<Query> left = new ArrayList<>();
             for (Query query : queries) {
-                EndCheck check = new EndCheck(query.copy(), byId && byEpoch);
-                EndCheck.Result result = judge(query, check, partOf(parts, query));
-                if (result == EndCheck.Result.DIVERGED) {
+                SourceEndCheck check = new SourceEndCheck(query.copy(), byId && byEpoch);
+                SourceEndCheck.Result result = judge(query, check, partOf(parts, query));
+                if (result == SourceEndCheck.Result.DIVERGED) {
                     onDiverged.accept(query);
-                } else if (result == EndCheck.Result.NO_BATCH) {
+                } else if (result == SourceEndCheck.Result.NO_BATCH) {
                     left.add(query);
                 } else if (check.comparesBatch() && compared.size() < MAX_COMPARED) {
                     compared.add(query.fingerprint());
@@ -137,7 +137,7 @@ record LeaderEnds(SourceConnection leader, Set<Long> compared) {
     private static FetchRequestData fetch(List<Query> queries, boolean byEpoch) {
         Map<String, FetchTopic> topics = new LinkedHashMap<>();
         for (Query query : queries) {
-            EndCheck check = new EndCheck(query.copy(), byEpoch);
+            SourceEndCheck check = new SourceEndCheck(query.copy(), byEpoch);
             topics.computeIfAbsent(
                             query.name().topic(),
                             name -> new FetchTopic().setTopic(name).setTopicId(query.topicId()))
@@ -152,9 +152,9 @@ record LeaderEnds(SourceConnection leader, Set<Long> compared) {
         return new FetchRequestData().setMaxBytes(FETCH_BYTES).setTopics(List.copyOf(topics.values()));
     }
 
-    private static EndCheck.Result judge(Query query, EndCheck check, PartitionData data) {
+    private static SourceEndCheck.Result judge(Query query, SourceEndCheck check, PartitionData data) {
         try {
-            return check.judge(Fetched.of(check.fetchOffset(), data));
+            return check.judge(SourcePartitionData.of(check.fetchOffset(), data));
         } catch (ApiException e) {
             throw failure(query.name(), Errors.forException(e).name());
         }

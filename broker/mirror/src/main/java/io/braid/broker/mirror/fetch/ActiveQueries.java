@@ -19,7 +19,7 @@ final class ActiveQueries {
         waiting.add(new Query(request, nowMs, response));
     }
 
-    void respond(ClusterImage image, ActiveSet active, Candidates candidates) {
+    void respond(ClusterImage image, ActiveSet active, FetchCandidates candidates) {
         for (Query query : waiting) {
             UnsettledCopiesRequest request = query.request();
             if (!request.confirm()

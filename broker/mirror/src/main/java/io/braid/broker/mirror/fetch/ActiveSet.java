@@ -93,7 +93,7 @@ final class ActiveSet {
     }
 
     /** Removes partitions without news, so that others get their turn or because a feed covers them. */
-    void evict(boolean needsRoom, Candidates candidates, long nowMs) {
+    void evict(boolean needsRoom, FetchCandidates candidates, long nowMs) {
         removeIf(partition -> {
             boolean caughtUp = partition.core.caughtUp() && partition.checkedMs - partition.usedMs >= MIN_IDLE_MS;
             boolean old = nowMs - partition.usedMs >= MAX_IDLE_MS;
@@ -111,7 +111,7 @@ final class ActiveSet {
     }
 
     /** Removes the partitions that are caught up at this moment, when no idle one can make room. */
-    void evictBusy(Candidates candidates) {
+    void evictBusy(FetchCandidates candidates) {
         removeIf(partition -> {
             boolean leaves = partition.core.measured() && partition.core.lagRecords() == 0;
             if (leaves) {

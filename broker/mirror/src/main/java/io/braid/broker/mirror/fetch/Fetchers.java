@@ -35,7 +35,7 @@ public final class Fetchers implements AutoCloseable {
             TopicSettingsCache settings,
             SourceChanges.Factory feeds,
             PermittedLogins logins,
-            FetchLimits limits,
+            LinkFetchLimits limits,
             SkippedRecords skipped) {
         NodeRuntime runtime() {
             return metadata.runtime();

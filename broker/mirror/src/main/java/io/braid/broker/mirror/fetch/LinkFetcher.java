@@ -51,14 +51,14 @@ final class LinkFetcher {
     private final Fetchers.Node node;
     private final SourceConnector connector;
     private final CopyTotals totals;
-    private final FetchBudget budget = new FetchBudget();
+    private final LinkFetchBudget budget = new LinkFetchBudget();
     private final ActiveSet active;
     private final ActiveQueries queries = new ActiveQueries();
     private final StoppedPartitions faults;
-    private final Candidates candidates;
+    private final FetchCandidates candidates;
     private final Revisits revisits;
     private final SourceMetadata source;
-    private final LocalCopies local;
+    private final MirroredPartitions local;
     /** The partitions whose step needs a request. */
     private final Set<ActivePartition> due = new LinkedHashSet<>();
 
@@ -80,10 +80,10 @@ final class LinkFetcher {
         this.link = link;
         this.active = new ActiveSet(node.brokerId(), node.settings());
         this.faults = new StoppedPartitions(node.brokerId());
-        this.candidates = new Candidates(this, connector, node.feeds());
+        this.candidates = new FetchCandidates(this, connector, node.feeds());
         this.revisits = new Revisits(nowMs());
         this.source = new SourceMetadata(this, connector, link.source().clusterId());
-        this.local = new LocalCopies(this, node.shards(), node.metadata(), totals);
+        this.local = new MirroredPartitions(this, node.shards(), node.metadata(), totals);
         applyLimits();
     }
 
@@ -211,7 +211,7 @@ final class LinkFetcher {
     private void applyLimits() {
         long links = image.mirrorLinks().stream().filter(one -> !one.finished()).count();
         long brokers = image.brokers().stream().filter(one -> !one.fenced()).count();
-        FetchLimits share = node.limits().sharedBy((int) Math.max(1, links));
+        LinkFetchLimits share = node.limits().sharedBy((int) Math.max(1, links));
         long rate = link.bytesPerSecond();
         capacity = share.activePartitions();
         budget.limit(share.memoryBytes(), rate == MirrorLink.UNLIMITED ? 0 : Math.max(1, rate / Math.max(1, brokers)));
@@ -310,7 +310,7 @@ final class LinkFetcher {
         return candidates.hasFeed();
     }
 
-    FetchBudget budget() {
+    LinkFetchBudget budget() {
         return budget;
     }
 

@@ -258,7 +258,7 @@ public final class PartitionFetcher {
     }
 
     /** Judges a fetch response. Ignores one that does not belong to the current {@link #fetchOffset}. */
-    public Optional<PartitionCopy> onFetched(Fetched fetched, long nowMs) {
+    public Optional<PartitionCopy> onFetched(SourcePartitionData fetched, long nowMs) {
         if (!accepts(fetched, nowMs)) {
             return Optional.empty();
         }
@@ -310,7 +310,7 @@ public final class PartitionFetcher {
      * Returns whether an inherited transaction is still open, and the source does not list it as aborted. The source's
      * metadata version proves nothing, because it may have removed the marker before an upgrade.
      */
-    private boolean mayLackCommitMarker(Fetched fetched) {
+    private boolean mayLackCommitMarker(SourcePartitionData fetched) {
         return mode == FetchMode.BRAID_COMMITTED
                 && skipOffset == 0
                 && position.firstOpenOffset() < inheritedEnd
@@ -346,7 +346,7 @@ public final class PartitionFetcher {
     }
 
     /** Like {@link #onFetched} for a paused link, which only measures its lag. */
-    public void onFetchedWhilePaused(Fetched fetched, long nowMs) {
+    public void onFetchedWhilePaused(SourcePartitionData fetched, long nowMs) {
         if (accepts(fetched, nowMs) && !fetched.diverged()) {
             sourceEnd = fetched.highWatermark();
             sourceStable = -1;
@@ -354,7 +354,7 @@ public final class PartitionFetcher {
         }
     }
 
-    private boolean accepts(Fetched fetched, long nowMs) {
+    private boolean accepts(SourcePartitionData fetched, long nowMs) {
         if (step != Step.FETCH || fetched.fetchOffset() != fetchOffset()) {
             return false;
         }
@@ -377,7 +377,7 @@ public final class PartitionFetcher {
     }
 
     /** Kafka reads the offsets of a response at different times, so the records may exceed the high watermark. */
-    private void onOffsets(Fetched fetched, long batchesEnd) {
+    private void onOffsets(SourcePartitionData fetched, long batchesEnd) {
         sourceStart = Math.min(fetched.logStartOffset(), fetched.fetchOffset());
         sourceEnd = Math.max(fetched.highWatermark(), batchesEnd);
         sourceStable = fetched.lastStableOffset();

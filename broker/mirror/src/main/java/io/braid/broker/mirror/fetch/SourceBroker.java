@@ -190,7 +190,7 @@ final class SourceBroker {
                     continue;
                 }
                 ActivePartition partition = member.partition;
-                Fetched fetched = Fetched.of(member.sentOffset, data);
+                SourcePartitionData fetched = SourcePartitionData.of(member.sentOffset, data);
                 partition.usedMs = fetched.records().hasRemaining() ? nowMs : partition.usedMs;
                 if (paused) {
                     partition.core.onFetchedWhilePaused(fetched, nowMs);

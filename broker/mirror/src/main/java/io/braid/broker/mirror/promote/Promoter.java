@@ -64,10 +64,10 @@ public final class Promoter {
 
     private final long quietMs;
     private final Stages stages = new Stages();
-    private final Selection selection;
+    private final PromotionSelection selection;
 
     private int step = -1;
-    private PartitionCursor cursor = PartitionCursor.START;
+    private PromotionCursor cursor = PromotionCursor.START;
     private Differences differences = new Differences();
     private final List<String> report = new ArrayList<>();
     private Optional<LiveProducer> producer = Optional.empty();
@@ -93,7 +93,7 @@ public final class Promoter {
         this.calls = calls;
         this.pageSize = pageSize;
         this.quietMs = quietMs;
-        this.selection = new Selection(calls, stages, pageSize);
+        this.selection = new PromotionSelection(calls, stages, pageSize);
     }
 
     /** Returns the current activity or obstacle, for the operator. */
@@ -126,7 +126,7 @@ public final class Promoter {
     private void plan() {
         step = promotion.step();
         lastOffsets = lastOffsets.filter(notes -> promotion.phase() == Phase.FINISHING);
-        cursor = PartitionCursor.START;
+        cursor = PromotionCursor.START;
         differences = new Differences();
         report.clear();
         report.addAll(promotion.report());
@@ -300,7 +300,7 @@ public final class Promoter {
                         step,
                         state,
                         page.stream().map(TopicImage::id).toList()),
-                () -> cursor = new PartitionCursor(page.get(page.size() - 1).name(), 0));
+                () -> cursor = new PromotionCursor(page.get(page.size() - 1).name(), 0));
     }
 
     /**
@@ -350,7 +350,7 @@ public final class Promoter {
         String obstacle = obstacleWith(orphans, new Differences());
         if (obstacle.isEmpty()) {
             stages.show("comparing the copies with the source");
-            cursor = PartitionCursor.after(page);
+            cursor = PromotionCursor.after(page);
         } else if (stages.nowMs() >= deadlineMs) {
             onObstacle(obstacle, RETRY_MS);
         } else {
@@ -407,7 +407,7 @@ public final class Promoter {
                 for (int i = 0; i < page.size(); i++) {
                     differences.add(page.get(i), copies.get(i));
                 }
-                cursor = PartitionCursor.after(page);
+                cursor = PromotionCursor.after(page);
                 return;
             }
             stages.await(
@@ -417,7 +417,7 @@ public final class Promoter {
                         for (int i = 0; i < page.size(); i++) {
                             differences.add(page.get(i), copies.get(i), ends.get(i));
                         }
-                        cursor = PartitionCursor.after(page);
+                        cursor = PromotionCursor.after(page);
                     },
                     error -> {
                         sourceError = error;
@@ -496,7 +496,7 @@ public final class Promoter {
 
     private void abortTransactions() {
         stages.show("aborting open transactions");
-        forNextPage(true, (page, copies) -> cursor = PartitionCursor.after(page));
+        forNextPage(true, (page, copies) -> cursor = PromotionCursor.after(page));
     }
 
     /** Copies the offsets again after a change of drivers, because earlier releases copy them only in this phase. */
@@ -596,6 +596,6 @@ public final class Promoter {
 
     private void nextStage() {
         stages.next();
-        cursor = PartitionCursor.START;
+        cursor = PromotionCursor.START;
     }
 }

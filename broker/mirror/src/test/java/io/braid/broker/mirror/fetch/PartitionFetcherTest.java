@@ -87,7 +87,8 @@ class PartitionFetcherTest {
     void divergingEpochStopsThePartition() {
         start(PLAIN, NEW, stored(0));
         assertStops(
-                fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, true, NO_RECORDS, List.of()), nowMs),
+                fetcher.onFetched(
+                        new SourcePartitionData(10, Errors.NONE, 20, 20, 0, true, NO_RECORDS, List.of()), nowMs),
                 CopyFault.TRUNCATED);
     }
 
@@ -138,7 +139,8 @@ class PartitionFetcherTest {
         connect(COMPACTED, NEW, stored(0));
         ByteBuffer next = batch(5, "b", 10);
 
-        commit(fetcher.onFetched(new Fetched(10, Errors.NONE, 11, 11, sourceStart, false, next, List.of()), nowMs)
+        commit(fetcher.onFetched(
+                        new SourcePartitionData(10, Errors.NONE, 11, 11, sourceStart, false, next, List.of()), nowMs)
                 .or(() -> fetch(kept ? join(batch(5, "a", 8, 9), next) : next, 11)));
 
         assertThat(fetcher.takeUnconfirmedOffset().isPresent()).isEqualTo(reported);
@@ -244,7 +246,7 @@ class PartitionFetcherTest {
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
 
         CopyPosition after = commit(fetcher.onFetched(
-                new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50), List.of()), nowMs));
+                new SourcePartitionData(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50), List.of()), nowMs));
 
         assertThat(after.logStartOffset()).isEqualTo(50);
         assertThat(after.endOffset()).isEqualTo(51);
@@ -255,10 +257,12 @@ class PartitionFetcherTest {
         start(PLAIN, NEW, CopyPosition.EMPTY);
         outOfRange(50);
 
-        assertThat(fetcher.onFetched(new Fetched(50, Errors.NONE, 60, 60, 50, false, NO_RECORDS, List.of()), nowMs))
+        assertThat(fetcher.onFetched(
+                        new SourcePartitionData(50, Errors.NONE, 60, 60, 50, false, NO_RECORDS, List.of()), nowMs))
                 .isEmpty();
         assertThat(commit(fetcher.onFetched(
-                                new Fetched(50, Errors.NONE, 50, 50, 50, false, NO_RECORDS, List.of()), nowMs))
+                                new SourcePartitionData(50, Errors.NONE, 50, 50, 50, false, NO_RECORDS, List.of()),
+                                nowMs))
                         .endOffset())
                 .isEqualTo(50);
     }
@@ -374,7 +378,8 @@ class PartitionFetcherTest {
                 join(abort(1, 9), data(1, 10), data(1, 12), data(2, 13), abort(1, 14), data(1, 15), data(2, 17));
         List<AbortedTransaction> aborted = List.of(aborted(2, 17), aborted(1, 12), aborted(1, 8));
 
-        PartitionCopy copy = fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, false, log, aborted), nowMs)
+        PartitionCopy copy = fetcher.onFetched(
+                        new SourcePartitionData(10, Errors.NONE, 20, 20, 0, false, log, aborted), nowMs)
                 .orElseThrow();
 
         assertThat(MemoryRecords.readableRecords(copy.batches().bytes()).batches())
@@ -423,7 +428,8 @@ class PartitionFetcherTest {
         ByteBuffer log = join(data(1, 11), abort(1, 12));
 
         CopyPosition after = commit(fetcher.onFetched(
-                new Fetched(10, Errors.NONE, 13, 13, 0, false, log, List.of(aborted(1, abortedFrom))), nowMs));
+                new SourcePartitionData(10, Errors.NONE, 13, 13, 0, false, log, List.of(aborted(1, abortedFrom))),
+                nowMs));
 
         assertThat(CopyFault.of(after.copy().fault())).isEqualTo(fault);
     }
@@ -437,27 +443,27 @@ class PartitionFetcherTest {
 
     @Test
     void promotionAsksARecentSourceForADivergingEpoch() {
-        EndCheck check = new EndCheck(copyEnd(), true);
+        SourceEndCheck check = new SourceEndCheck(copyEnd(), true);
 
         assertThat(check.fetchOffset()).isEqualTo(10);
         assertThat(check.lastFetchedEpoch()).isEqualTo(5);
-        assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.SAME);
-        assertThat(judge(check, true, join())).isEqualTo(EndCheck.Result.DIVERGED);
-        assertThat(check.judge(failed(10, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.DIVERGED);
+        assertThat(judge(check, false, join())).isEqualTo(SourceEndCheck.Result.SAME);
+        assertThat(judge(check, true, join())).isEqualTo(SourceEndCheck.Result.DIVERGED);
+        assertThat(check.judge(failed(10, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(SourceEndCheck.Result.DIVERGED);
     }
 
     @Test
     void promotionComparesTheLastBatchOfAnOldSource() {
-        EndCheck check = new EndCheck(copyEnd(), false);
+        SourceEndCheck check = new SourceEndCheck(copyEnd(), false);
         ByteBuffer later = batch(5, "b", 8, 9);
         BatchHeader.set(later, 0, (short) 0, 2_000);
 
         assertThat(check.fetchOffset()).isEqualTo(9);
-        assertThat(judge(check, false, batch(5, "a", 8, 9))).isEqualTo(EndCheck.Result.SAME);
-        assertThat(judge(check, false, batch(6, "a", 8, 9))).isEqualTo(EndCheck.Result.DIVERGED);
-        assertThat(judge(check, false, later)).isEqualTo(EndCheck.Result.DIVERGED);
-        assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.NO_BATCH);
-        assertThat(check.judge(failed(9, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.SAME);
+        assertThat(judge(check, false, batch(5, "a", 8, 9))).isEqualTo(SourceEndCheck.Result.SAME);
+        assertThat(judge(check, false, batch(6, "a", 8, 9))).isEqualTo(SourceEndCheck.Result.DIVERGED);
+        assertThat(judge(check, false, later)).isEqualTo(SourceEndCheck.Result.DIVERGED);
+        assertThat(judge(check, false, join())).isEqualTo(SourceEndCheck.Result.NO_BATCH);
+        assertThat(check.judge(failed(9, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(SourceEndCheck.Result.SAME);
     }
 
     private CopyEnd copyEnd() {
@@ -465,8 +471,9 @@ class PartitionFetcherTest {
         return new CopyEnd(10, 0, 10, last.lastTimestampMs(), "", last.sourceEpoch(), last.lastCrc());
     }
 
-    private static EndCheck.Result judge(EndCheck check, boolean diverged, ByteBuffer records) {
-        return check.judge(new Fetched(check.fetchOffset(), Errors.NONE, 10, 10, 0, diverged, records, List.of()));
+    private static SourceEndCheck.Result judge(SourceEndCheck check, boolean diverged, ByteBuffer records) {
+        return check.judge(
+                new SourcePartitionData(check.fetchOffset(), Errors.NONE, 10, 10, 0, diverged, records, List.of()));
     }
 
     private static ByteBuffer data(long producerId, long offset) {
@@ -525,7 +532,8 @@ class PartitionFetcherTest {
 
     private Optional<PartitionCopy> fetch(ByteBuffer records, long sourceEnd) {
         return fetcher.onFetched(
-                new Fetched(fetcher.fetchOffset(), Errors.NONE, sourceEnd, sourceEnd, 0, false, records, List.of()),
+                new SourcePartitionData(
+                        fetcher.fetchOffset(), Errors.NONE, sourceEnd, sourceEnd, 0, false, records, List.of()),
                 nowMs);
     }
 
@@ -569,7 +577,7 @@ class PartitionFetcherTest {
         }
     }
 
-    private static Fetched failed(long offset, Errors error) {
-        return new Fetched(offset, error, -1, -1, -1, false, ByteBuffer.allocate(0), List.of());
+    private static SourcePartitionData failed(long offset, Errors error) {
+        return new SourcePartitionData(offset, error, -1, -1, -1, false, ByteBuffer.allocate(0), List.of());
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.http.ApplicationServer;
 import io.braid.broker.http.Exchange;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
-import io.braid.broker.http.StreamServer;
 import io.braid.broker.node.Limit;
 import io.braid.protocol.network.DescriptorBudget;
 import io.braid.protocol.network.ListenerSecurity;
@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /** Checks the limits on connections, with a service that admits only the path /v1/admit, and never ends a request by itself. */
 class StreamServerTest {
     private final BlockingQueue<Exchange> exchanges = new LinkedBlockingQueue<>();
-    private final StreamServer server = new StreamServer(NodeRuntime.SYSTEM, 1, 64 << 10, new DescriptorBudget());
+    private final ApplicationServer server =
+            new ApplicationServer(NodeRuntime.SYSTEM, 1, 64 << 10, new DescriptorBudget());
     private final List<Socket> sockets = new ArrayList<>();
     private InetSocketAddress address;
 

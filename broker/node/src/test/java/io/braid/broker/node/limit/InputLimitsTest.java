@@ -14,7 +14,7 @@ import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.BatchWriter;
 import io.braid.protocol.records.Decompression;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -365,7 +365,7 @@ class InputLimitsTest {
     /** Describes each record of the first batch of a topic by its offset, key size and headers. */
     private static List<String> fetch(String topic) throws IOException {
         List<String> records = new ArrayList<>();
-        try (RecordStream record = RecordStream.ofStored(fetchFirstBatch(topic), 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(fetchFirstBatch(topic), 0, BufferSupplier.NO_CACHING)) {
             while (record.next()) {
                 StringBuilder text = new StringBuilder(record.offset() + " key=" + record.skipField());
                 record.skipField();
@@ -379,7 +379,7 @@ class InputLimitsTest {
         return records;
     }
 
-    private static String string(RecordStream record) throws IOException {
+    private static String string(RecordInput record) throws IOException {
         byte[] bytes = new byte[record.readVarint()];
         record.read(bytes, bytes.length);
         return new String(bytes, UTF_8);

@@ -3,7 +3,7 @@ package io.braid.broker.node.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.link.MirrorActivity;
-import io.braid.broker.mirror.fetch.FetchLimits;
+import io.braid.broker.mirror.fetch.LinkFetchLimits;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.MirrorFixture;
 import io.braid.broker.node.ReleasedData;
@@ -165,7 +165,7 @@ class MirrorFetchTest extends MirrorFixture {
     @Limit(
             kind = Limit.Kind.SHARED,
             of = "Mirrored partitions that a broker fetches at a time, for all links",
-            value = FetchLimits.ACTIVE_PARTITIONS,
+            value = LinkFetchLimits.ACTIVE_PARTITIONS,
             unit = "partitions",
             error = "The partitions take turns")
     @Limit(
@@ -176,7 +176,7 @@ class MirrorFetchTest extends MirrorFixture {
             error = "Fetches wait")
     void partitionsBeyondTheShareOfALinkTakeTurns() throws Exception {
         int links = 10;
-        int partitions = FetchLimits.ACTIVE_PARTITIONS / links + 100;
+        int partitions = LinkFetchLimits.ACTIVE_PARTITIONS / links + 100;
         createAtSource("many.a", partitions, Map.of());
         String value = "v".repeat((MemoryShare.MIRROR_FETCHES_MIB << 20) / links / partitions + 100);
         try (KafkaProducer<String, String> producer = producer(Map.of("batch.size", 0))) {
@@ -190,7 +190,7 @@ class MirrorFetchTest extends MirrorFixture {
 
         Waits.await("all partitions are copied").until(() -> {
             MirrorActivity.Totals totals = status("many").activity().totals();
-            assertThat(totals.activePartitions()).isLessThanOrEqualTo(FetchLimits.ACTIVE_PARTITIONS / links);
+            assertThat(totals.activePartitions()).isLessThanOrEqualTo(LinkFetchLimits.ACTIVE_PARTITIONS / links);
             return totals.copiedRecords() == partitions;
         });
         IntStream.range(1, links).forEach(i -> alter(AlterMirrorRequest.delete("idle" + i)));

@@ -40,7 +40,7 @@ final class DeadLetters extends Stored {
     private final ArrayDeque<RecordRange> pending = new ArrayDeque<>(1);
     private final List<RecordRange> intent = new ArrayList<>();
     private final ShareQueue queue;
-    private final Ranges ranges;
+    private final OffsetRanges ranges;
     private final Changes changes;
     private final DeadLetterHistory history;
     /** The destination of the intent, or else of the next batch; null if a new one is needed. */
@@ -60,7 +60,7 @@ final class DeadLetters extends Stored {
     private long retryAtMs;
     private String problem = "";
 
-    DeadLetters(ShareQueue queue, Ranges ranges, Changes changes, DeadLetterHistory history) {
+    DeadLetters(ShareQueue queue, OffsetRanges ranges, Changes changes, DeadLetterHistory history) {
         this.queue = queue;
         this.ranges = ranges;
         this.changes = changes;

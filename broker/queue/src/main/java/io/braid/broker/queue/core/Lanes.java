@@ -28,14 +28,14 @@ final class Lanes {
     /** The incomplete lanes without a head. */
     private final Set<Lane> starving = new LinkedHashSet<>();
 
-    private final Ranges ranges;
+    private final OffsetRanges ranges;
     private final Changes changes;
     private final Consumer<RecordRange> onHead;
     private final LongConsumer onLost;
     private long cacheBytes;
 
     /** @param onHead receives each record that becomes the head of its lane */
-    Lanes(Ranges ranges, Changes changes, Consumer<RecordRange> onHead, LongConsumer onLost) {
+    Lanes(OffsetRanges ranges, Changes changes, Consumer<RecordRange> onHead, LongConsumer onLost) {
         this.onLost = onLost;
         this.ranges = ranges;
         this.changes = changes;

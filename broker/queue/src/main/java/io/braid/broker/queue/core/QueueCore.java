@@ -3,10 +3,10 @@ package io.braid.broker.queue.core;
 import io.braid.broker.config.QueueDefaults;
 import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorCore;
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.DeadlineHeap;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
@@ -398,7 +398,8 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     }
 
     @Override
-    public Decision<QueueRecord, QueueRequest<?>> decide(QueueRequest<?> request, ClusterImage current, long timeMs) {
+    public CoordinatorDecision<QueueRecord, QueueRequest<?>> decide(
+            QueueRequest<?> request, ClusterImage current, long timeMs) {
         image = current;
         nowMs = timeMs;
         responses.add(request.runOn(this));
@@ -406,16 +407,17 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     }
 
     @Override
-    public Decision<QueueRecord, QueueRequest<?>> tick(ClusterImage current, long timeMs) {
+    public CoordinatorDecision<QueueRecord, QueueRequest<?>> tick(ClusterImage current, long timeMs) {
         image = current;
         nowMs = timeMs;
         deadlines.due(nowMs).forEach(name -> queues.named(name).onDeadline());
         return decision();
     }
 
-    private Decision<QueueRecord, QueueRequest<?>> decision() {
+    private CoordinatorDecision<QueueRecord, QueueRequest<?>> decision() {
         scans.grant();
-        Decision<QueueRecord, QueueRequest<?>> decision = new Decision<>(records, responses, List.of());
+        CoordinatorDecision<QueueRecord, QueueRequest<?>> decision =
+                new CoordinatorDecision<>(records, responses, List.of());
         records.clear();
         responses.clear();
         return decision;

@@ -41,7 +41,7 @@ final class RecordRange extends Stored {
     /** The lane whose head this range is, or null. */
     Lane headOf;
 
-    /** The position in {@link Ranges}. */
+    /** The position in {@link OffsetRanges}. */
     int index;
     /** The number of records that were first delivered together with these, or 0 if unknown. */
     int cohort;

@@ -1,7 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.config.key.QueueSettings;
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.ReplayedRows;
 import io.braid.broker.queue.store.Row;
@@ -94,7 +94,7 @@ final class ShareQueue implements QueueTable.Entry {
     }
 
     static long idleBytes(QueueId id, TopicImage topic) {
-        return IDLE_BYTES + Footprint.of(id.group()) + topic.name().length();
+        return IDLE_BYTES + CoordinatorFootprint.of(id.group()) + topic.name().length();
     }
 
     void restore(ReplayedRows rows) {

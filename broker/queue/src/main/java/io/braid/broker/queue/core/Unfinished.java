@@ -21,7 +21,7 @@ final class Unfinished {
     private static final int CHANGE_BYTES = 8;
 
     final Changes changes = new Changes();
-    final Ranges ranges = new Ranges(changes);
+    final OffsetRanges ranges = new OffsetRanges(changes);
     final Tenants tenants;
     final Lanes lanes = new Lanes(ranges, changes, this::schedule, this::onLost);
     final DelayedSpans spans = new DelayedSpans(changes);

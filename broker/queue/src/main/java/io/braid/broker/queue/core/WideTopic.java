@@ -1,7 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.config.key.QueueSettings;
-import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.CoordinatorFootprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.core.QueueBudget.Owner;
 import io.braid.broker.queue.store.QueueRecord;
@@ -402,7 +402,7 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
     /** Until the first survey ends, the watch has a second set of the unread partitions. */
     private void charge() {
         chargeFor(EMPTY_BYTES
-                + Footprint.of(id.group())
+                + CoordinatorFootprint.of(id.group())
                 + 2L * Long.BYTES * cursors.capacity()
                 + (long) WAITER_BYTES * waiters.size()
                 + (started ? 1 : 2) * unread.heapBytes()

@@ -10,7 +10,7 @@ import io.braid.broker.share.DelayHeader;
 import io.braid.broker.share.DelaySyntax;
 import io.braid.image.Erasure;
 import io.braid.protocol.memory.MemoryShare;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -167,7 +167,7 @@ public final class DeadLetterRecords {
         }
     }
 
-    private void read(long offset, SourceBatch source, RecordStream record) throws IOException {
+    private void read(long offset, QueueBatch source, RecordInput record) throws IOException {
         Letter letter = letters.get(offset);
         letter.topic = source.topic();
         letter.partition = source.partition();
@@ -197,7 +197,7 @@ public final class DeadLetterRecords {
     }
 
     /** Returns a record's path, or "". */
-    private static String readPath(RecordStream record) throws IOException {
+    private static String readPath(RecordInput record) throws IOException {
         record.skipField();
         record.skipField();
         String path = "";
@@ -211,12 +211,12 @@ public final class DeadLetterRecords {
         return path;
     }
 
-    private static String readPathValue(RecordStream record) throws IOException {
+    private static String readPathValue(RecordInput record) throws IOException {
         return new String(DelayHeader.readStart(record, MAX_PATH_BYTES), UTF_8);
     }
 
     /** Copies a record while memory remains. Returns its path, or "". */
-    private String copy(RecordStream record, Letter letter) throws IOException {
+    private String copy(RecordInput record, Letter letter) throws IOException {
         bytesLeft -= record.sizeInBytes();
         if (bytesLeft < 0) {
             return "";
@@ -241,7 +241,7 @@ public final class DeadLetterRecords {
         return path;
     }
 
-    private static byte[] readField(RecordStream record) throws IOException {
+    private static byte[] readField(RecordInput record) throws IOException {
         int length = record.readVarint();
         if (length < 0) {
             return null;

@@ -2,7 +2,7 @@ package io.braid.broker.queue.read;
 
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -43,8 +43,8 @@ final class DeliveryBatches implements AutoCloseable {
     }
 
     /** Returns false if there is no room for the batch. */
-    boolean add(SourceBatch stored) throws IOException {
-        SourceBatch batch = narrow(stored);
+    boolean add(QueueBatch stored) throws IOException {
+        QueueBatch batch = narrow(stored);
         if (out == null) {
             long expected = selection.count(0, Long.MAX_VALUE) * (1 + batch.sizeInBytes() / Math.max(1, batch.count()));
             out = PooledByteBufAllocator.DEFAULT.directBuffer(
@@ -71,7 +71,7 @@ final class DeliveryBatches implements AutoCloseable {
     }
 
     /** Returns a window with the selected records of a large batch, or else the batch. */
-    private SourceBatch narrow(SourceBatch batch) throws IOException {
+    private QueueBatch narrow(QueueBatch batch) throws IOException {
         boolean compressed = BatchHeader.compression(batch.bytes(), batch.at()) != 0;
         if (batch.sizeInBytes() <= (compressed ? 0 : BatchWindows.WINDOW_BYTES)) {
             return batch;
@@ -94,12 +94,12 @@ final class DeliveryBatches implements AutoCloseable {
                 : batch;
     }
 
-    private BatchWindows.Window windowFrom(long first, SourceBatch batch) throws IOException {
+    private BatchWindows.Window windowFrom(long first, QueueBatch batch) throws IOException {
         ByteBuffer header = ByteBuffer.wrap(Utils.toArray(batch.bytes().slice(batch.at(), BatchHeader.SIZE)));
         ByteBuf window = Unpooled.buffer(BatchWindows.WINDOW_BYTES).writeBytes(header.duplicate());
         long last = batch.lastOffset();
         int count = 0;
-        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
             record.skipRecordsBefore(first);
             while (record.next()) {
                 if (record.offset() < first) {
@@ -118,12 +118,12 @@ final class DeliveryBatches implements AutoCloseable {
         return new BatchWindows.Window(header, first, last, records);
     }
 
-    private void copy(SourceBatch batch) {
+    private void copy(QueueBatch batch) {
         out.writeBytes(batch.bytes().slice(batch.at(), batch.sizeInBytes()));
     }
 
     /** Copies records without decoding them. In a dense, uncompressed batch, their lengths are enough to find them. */
-    private void copySelected(SourceBatch batch, int count) throws IOException {
+    private void copySelected(QueueBatch batch, int count) throws IOException {
         int start = out.writerIndex();
         ByteBuffer from = batch.bytes().slice(batch.at(), batch.sizeInBytes());
         ByteBuf source = Unpooled.wrappedBuffer(from);
@@ -171,7 +171,7 @@ final class DeliveryBatches implements AutoCloseable {
         BatchHeader.setUncompressed(written, 0, count, written.limit());
     }
 
-    private void extract(SourceBatch batch) throws IOException {
+    private void extract(QueueBatch batch) throws IOException {
         int start = out.writerIndex();
         out.writeBytes(batch.bytes().slice(batch.at(), BatchHeader.SIZE));
         extracted = 0;
@@ -194,7 +194,7 @@ final class DeliveryBatches implements AutoCloseable {
         }
     }
 
-    private void write(RecordStream record, SourceBatch batch, ByteBuf to) throws IOException {
+    private void write(RecordInput record, QueueBatch batch, ByteBuf to) throws IOException {
         long timestampDelta = record.timestamp() - BatchHeader.baseTimestamp(batch.bytes(), batch.at());
         ByteUtils.writeVarint(
                 1

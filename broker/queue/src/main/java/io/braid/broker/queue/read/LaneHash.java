@@ -1,7 +1,7 @@
 package io.braid.broker.queue.read;
 
 import io.braid.broker.queue.core.ScanResult;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
  * Hashes keys and tenant names with 64-bit FNV-1a. Queues store the results, so the function must never change. Keys with the same
  * hash share a lane, which costs parallelism but never order. Used by one thread.
  */
-final class LaneHash implements RecordStream.Sink {
+final class LaneHash implements RecordInput.Sink {
     private static final long BASIS = 0xcbf29ce484222325L;
     private static final long PRIME = 0x100000001b3L;
     private static final String SEPARATORS = ".-_";
@@ -26,7 +26,7 @@ final class LaneHash implements RecordStream.Sink {
     }
 
     /** Reads a record's key. Returns {@link ScanResult#NONE} if it has none. */
-    long ofKey(long partitionHash, RecordStream record) throws IOException {
+    long ofKey(long partitionHash, RecordInput record) throws IOException {
         int length = record.readVarint();
         if (length < 0) {
             return ScanResult.NONE;

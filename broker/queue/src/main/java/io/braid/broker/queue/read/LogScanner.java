@@ -7,7 +7,7 @@ import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.DelayHeader;
 import io.braid.broker.share.DelaySyntax;
 import io.braid.log.disk.SegmentDeletedException;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -94,7 +94,7 @@ public final class LogScanner {
         return result.finish(next, log.snapshot.logStartOffset(), next < endOffset && !held);
     }
 
-    private boolean visit(SourceBatch batch) throws IOException {
+    private boolean visit(QueueBatch batch) throws IOException {
         long first = Math.max(batch.firstOffset(), scan.fromOffset());
         long last = Math.min(batch.lastOffset(), endOffset - 1);
         if (first > last
@@ -127,11 +127,11 @@ public final class LogScanner {
         return true;
     }
 
-    private boolean visitRecords(SourceBatch batch, long first, long last, long partitionLane, long tenant)
+    private boolean visitRecords(QueueBatch batch, long first, long last, long partitionLane, long tenant)
             throws IOException {
         int recordBytes = batch.sizeInBytes() / batch.count();
         long runEnd = -1;
-        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), buffers)) {
+        try (RecordInput record = RecordInput.ofStored(batch.bytes(), batch.at(), buffers)) {
             while (record.next() && batch.offset() + record.offsetDelta() <= last) {
                 long offset = batch.offset() + record.offsetDelta();
                 if (offset < first) {
@@ -156,7 +156,7 @@ public final class LogScanner {
         return true;
     }
 
-    private long readLane(RecordStream record, long partitionLane) throws IOException {
+    private long readLane(RecordInput record, long partitionLane) throws IOException {
         if (mode.ordering() == QueueOrdering.KEY) {
             return hash.ofKey(partitionLane, record);
         }
@@ -164,7 +164,7 @@ public final class LogScanner {
         return partitionLane;
     }
 
-    private long readDueMs(SourceBatch batch, RecordStream record) throws IOException {
+    private long readDueMs(QueueBatch batch, RecordInput record) throws IOException {
         DelayHeader header = DelayHeader.read(record, mode.delays());
         if (header == null) {
             return ScanResult.NONE;

@@ -56,7 +56,7 @@ final class PartitionLog extends QueueLog {
     }
 
     @Override
-    long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor) throws IOException {
+    long forEach(long fromOffset, long endOffset, int maxBytes, QueueBatch.Visitor visitor) throws IOException {
         long from = Math.max(fromOffset, snapshot.logStartOffset());
         if (from >= endOffset || snapshot.view().isEmpty()) {
             return endOffset;
@@ -82,7 +82,7 @@ final class PartitionLog extends QueueLog {
         }
     }
 
-    private long visit(FetchedRecords.Part part, SourceBatch.Visitor visitor) throws IOException {
+    private long visit(FetchedRecords.Part part, QueueBatch.Visitor visitor) throws IOException {
         if (!(part instanceof FetchedRecords.FileRange range)) {
             return visit(((FetchedRecords.Bytes) part).buffer().nioBuffer(), visitor);
         }
@@ -103,7 +103,7 @@ final class PartitionLog extends QueueLog {
     }
 
     /** Returns the offset after the batches, or -1 if the visitor stopped. */
-    private long visit(ByteBuffer bytes, SourceBatch.Visitor visitor) throws IOException {
+    private long visit(ByteBuffer bytes, QueueBatch.Visitor visitor) throws IOException {
         long next = -1;
         for (int at = bytes.position(); at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
             long base = BatchHeader.baseOffset(bytes, at);
@@ -114,7 +114,7 @@ final class PartitionLog extends QueueLog {
                             && BatchHeader.isTransactional(bytes, at)
                             && snapshot.aborted().contains(BatchHeader.producerId(bytes, at), base));
             if (!skipped
-                    && !visitor.visit(new SourceBatch(
+                    && !visitor.visit(new QueueBatch(
                             bytes,
                             at,
                             base,

@@ -7,7 +7,7 @@ import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.protocol.records.FetchedRecords;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
@@ -68,7 +68,7 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
     }
 
     /** Returns the tenant of a batch, or {@link ScanResult#NONE} unless this is a view. */
-    long tenantOf(SourceBatch batch, LaneHash hash) {
+    long tenantOf(QueueBatch batch, LaneHash hash) {
         return ScanResult.NONE;
     }
 
@@ -85,11 +85,10 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
      *
      * @return a higher offset to continue from, unless the visitor stopped the read
      */
-    abstract long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor)
-            throws IOException;
+    abstract long forEach(long fromOffset, long endOffset, int maxBytes, QueueBatch.Visitor visitor) throws IOException;
 
     /** Visits each batch that overlaps a selection once. */
-    final void forEach(Selection selection, SourceBatch.Visitor visitor) throws IOException {
+    final void forEach(Selection selection, QueueBatch.Visitor visitor) throws IOException {
         long[] next = {0};
         long[] batchRecords = {1};
         for (long from = selection.ceiling(0); from < snapshot.highWatermark(); from = selection.ceiling(next[0])) {
@@ -107,7 +106,7 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
     /** Receives a record whose stream is at its key. */
     @FunctionalInterface
     interface RecordVisitor {
-        void visit(long offset, SourceBatch batch, RecordStream record) throws IOException;
+        void visit(long offset, QueueBatch batch, RecordInput record) throws IOException;
     }
 
     /** Visits the selected records that still exist. */
@@ -118,8 +117,8 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
         });
     }
 
-    static void forEachRecord(Selection selection, SourceBatch batch, RecordVisitor visitor) throws IOException {
-        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+    static void forEachRecord(Selection selection, QueueBatch batch, RecordVisitor visitor) throws IOException {
+        try (RecordInput record = RecordInput.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
             long last = batch.lastOffset();
             long wanted = selection.ceiling(batch.firstOffset());
             while (wanted <= last && record.next()) {

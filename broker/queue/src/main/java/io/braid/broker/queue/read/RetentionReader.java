@@ -34,10 +34,10 @@ public final class RetentionReader {
 
     private final QueueLog log;
     private final RetentionCheck check;
-    private final Function<Uuid, Retention> retentions;
+    private final Function<Uuid, QueueRetention> retentions;
     private final long endOffset;
 
-    public RetentionReader(QueueLog log, RetentionCheck check, Function<Uuid, Retention> retentions) {
+    public RetentionReader(QueueLog log, RetentionCheck check, Function<Uuid, QueueRetention> retentions) {
         this.log = log;
         this.check = check;
         this.retentions = retentions;
@@ -159,8 +159,8 @@ public final class RetentionReader {
         return found.stream().min(Comparator.comparingLong(Expiry::warnAtMs));
     }
 
-    private Expiry expiry(SourceBatch batch, long offset) {
-        Retention retention = retentions.apply(batch.topicId());
+    private Expiry expiry(QueueBatch batch, long offset) {
+        QueueRetention retention = retentions.apply(batch.topicId());
         long limitMs = retention.ms();
         long warnMs = retention.waits() ? limitMs : limitMs / 100 * WARNING_PERCENT;
         long timestampMs = BatchHeader.maxTimestamp(batch.bytes(), batch.at());

@@ -7,7 +7,7 @@ import io.braid.broker.queue.core.RetentionCheck;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.DelayHeader;
 import io.braid.broker.share.QueueStatus;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class StatusReader {
 
     /** Returns the status. Reads the oldest timestamp, the stuck keys and the warning of an unloaded partition only with {@code details}. */
     public static QueueStatus read(
-            QueueLog log, QueueSummary summary, boolean details, Function<Uuid, Retention> retentions, long nowMs)
+            QueueLog log, QueueSummary summary, boolean details, Function<Uuid, QueueRetention> retentions, long nowMs)
             throws IOException {
         QueueStatus known = summary.status();
         long backlog = known.backlog() + log.countFrom(summary.cursor());
@@ -75,8 +75,7 @@ public final class StatusReader {
         long next = fromOffset;
         for (int bytes = FIRST_READ_BYTES; timestampMs[0] < 0 && next < end && bytes <= MAX_READ_BYTES; bytes *= 4) {
             next = log.forEach(next, end, bytes, batch -> {
-                try (RecordStream record =
-                        RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+                try (RecordInput record = RecordInput.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
                     while (timestampMs[0] < 0 && record.next()) {
                         if (batch.offset() + record.offsetDelta() >= Math.max(fromOffset, batch.firstOffset())) {
                             timestampMs[0] = record.timestamp();

@@ -43,12 +43,12 @@ final class ViewLog extends QueueLog {
     }
 
     @Override
-    long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor) throws IOException {
+    long forEach(long fromOffset, long endOffset, int maxBytes, QueueBatch.Visitor visitor) throws IOException {
         ViewBatches batches = log.batches();
         return batches.forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
             long deleted = Math.max(0, logStartOffset - BatchHeader.baseOffset(batch.bytes(), batch.at()));
             return deleted > BatchHeader.lastOffsetDelta(batch.bytes(), batch.at())
-                    || visitor.visit(new SourceBatch(
+                    || visitor.visit(new QueueBatch(
                             batch.bytes(),
                             batch.at(),
                             batch.offset(),
@@ -70,7 +70,7 @@ final class ViewLog extends QueueLog {
     }
 
     @Override
-    long tenantOf(SourceBatch batch, LaneHash hash) {
+    long tenantOf(QueueBatch batch, LaneHash hash) {
         return hash.ofTenant(view.prefix(), batch.topic());
     }
 }

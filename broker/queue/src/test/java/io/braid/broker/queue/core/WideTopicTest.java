@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.config.value.QueueOrdering;
+import io.braid.broker.coordinator.CoordinatorDecision;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
-import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.queue.core.QueueFixture.Job;
@@ -359,7 +359,7 @@ class WideTopicTest {
         return result.join();
     }
 
-    private void commit(Decision<QueueRecord, QueueRequest<?>> decision) {
+    private void commit(CoordinatorDecision<QueueRecord, QueueRequest<?>> decision) {
         decision.records().forEach(this::append);
         decision.responses().forEach(DeferredResponse::send);
     }

@@ -50,7 +50,7 @@ class DeliveryBatchesTest {
             int last = first + random.nextInt(4);
             Selection selection = new Selection(List.of(new AcquiredRange(1000 + first, 1000 + last, 1)));
             try (DeliveryBatches batches = new DeliveryBatches(selection, 1 << 20, true, slot)) {
-                batches.add(new SourceBatch(stored.get(version), 0, 1000, 1000, Uuid.ONE_UUID, "jobs", 0, false));
+                batches.add(new QueueBatch(stored.get(version), 0, 1000, 1000, Uuid.ONE_UUID, "jobs", 0, false));
                 FetchedRecords fetched = batches.finish();
                 MemoryRecords sent = MemoryRecords.readableRecords(
                         ((FetchedRecords.Bytes) fetched.parts().get(0)).buffer().nioBuffer());
@@ -86,7 +86,7 @@ class DeliveryBatchesTest {
                 new Selection(List.of(new AcquiredRange(1000, 1003, 1), new AcquiredRange(1199, 1199, 2)));
 
         try (DeliveryBatches batches = new DeliveryBatches(selection, 1 << 20, true, new BatchWindows().of("jobs"))) {
-            batches.add(new SourceBatch(stored, 0, 1000, 1002, Uuid.ONE_UUID, "jobs", 0, false));
+            batches.add(new QueueBatch(stored, 0, 1000, 1002, Uuid.ONE_UUID, "jobs", 0, false));
             FetchedRecords fetched = batches.finish();
             MemoryRecords sent = MemoryRecords.readableRecords(
                     ((FetchedRecords.Bytes) fetched.parts().get(0)).buffer().nioBuffer());

@@ -3,7 +3,7 @@ package io.braid.broker.queue.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +23,7 @@ class LaneHashTest {
     void theHashesAreStable() throws IOException {
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("bar".getBytes(UTF_8), null))
                 .buffer();
-        try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+        try (RecordInput record = RecordInput.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
             record.next();
             assertThat(hash.ofKey(hash.ofPartition(new Uuid('f', 'o'), 'o'), record))
                     .isEqualTo(hash.ofTenant("t.", "t.foobar.1"))

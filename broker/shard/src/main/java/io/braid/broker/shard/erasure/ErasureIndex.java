@@ -17,7 +17,7 @@ import io.braid.log.read.ReadableRecords;
 import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.records.RecordInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -278,7 +278,7 @@ public final class ErasureIndex {
     }
 
     private static boolean anyErases(
-            List<Erasure> candidates, Uuid topicId, int partition, RecordStream record, Map<String, String> headers) {
+            List<Erasure> candidates, Uuid topicId, int partition, RecordInput record, Map<String, String> headers) {
         for (Erasure erasure : candidates) {
             for (ErasureTarget target : erasure.targets()) {
                 if (!target.topicId().equals(topicId)
@@ -295,7 +295,7 @@ public final class ErasureIndex {
     }
 
     /** @param record positioned at its value */
-    private static Map<String, String> letterHeaders(RecordStream record) throws IOException {
+    private static Map<String, String> letterHeaders(RecordInput record) throws IOException {
         Map<String, String> headers = new HashMap<>();
         record.skipField();
         for (int left = record.readVarint(); left > 0; left--) {
@@ -313,7 +313,7 @@ public final class ErasureIndex {
     }
 
     /** Reads a key or a value. Returns null if it is null or too long. */
-    private static byte[] field(RecordStream record, int maxBytes) throws IOException {
+    private static byte[] field(RecordInput record, int maxBytes) throws IOException {
         int bytes = record.readVarint();
         if (bytes >= 0 && bytes <= maxBytes) {
             return record.readBytes(bytes);

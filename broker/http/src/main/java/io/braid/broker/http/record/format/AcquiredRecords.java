@@ -4,7 +4,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.ResponseBuffer;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.protocol.records.FetchedRecords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -140,7 +140,8 @@ public final class AcquiredRecords {
 
         List<Lock> run(Fetched fetched) {
             if (hasRoom()) {
-                skipTo(RecordScan.forEach(fetched, locks.element().offset(), this::onRecord, this::onLargeBatch));
+                skipTo(FetchedRecordScan.forEach(
+                        fetched, locks.element().offset(), this::onRecord, this::onLargeBatch));
             }
             return gaps;
         }

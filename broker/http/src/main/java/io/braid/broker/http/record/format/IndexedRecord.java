@@ -1,7 +1,7 @@
 package io.braid.broker.http.record.format;
 
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.protocol.keys.KeyRecord;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
@@ -30,7 +30,7 @@ public final class IndexedRecord implements Record {
 
     /** Returns whether a response can have only a placeholder for the record. */
     public boolean isTooLarge() {
-        return found.sizeInBytes() > Fetched.MAX_BYTES || headerCount > RecordScan.MAX_HEADERS;
+        return found.sizeInBytes() > Fetched.MAX_BYTES || headerCount > FetchedRecordScan.MAX_HEADERS;
     }
 
     /** Decodes the record, and truncates its parts to {@code maxValue} bytes. */

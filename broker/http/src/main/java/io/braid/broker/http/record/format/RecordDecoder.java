@@ -3,7 +3,7 @@ package io.braid.broker.http.record.format;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaDecoder;
@@ -102,7 +102,7 @@ public final class RecordDecoder {
     public boolean decodesAny(Fetched fetched) {
         boolean[] found = {false};
         if (parsesAll || isActive()) {
-            RecordScan.forEach(
+            FetchedRecordScan.forEach(
                     fetched,
                     0,
                     record -> {
@@ -136,7 +136,7 @@ public final class RecordDecoder {
     private static Set<SchemaId> missing(SchemaDecoder schemas, List<Fetched> all, Map<Integer, Long> from) {
         Set<SchemaId> missing = new LinkedHashSet<>();
         for (Fetched fetched : all) {
-            RecordScan.forEach(
+            FetchedRecordScan.forEach(
                     fetched,
                     from.getOrDefault(fetched.partition(), Long.MAX_VALUE),
                     record -> {

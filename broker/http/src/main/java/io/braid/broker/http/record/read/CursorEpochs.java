@@ -127,9 +127,9 @@ public final class CursorEpochs {
     /** Returns the ETag of an offset that this read has reached. */
     CompletableFuture<String> etag(int partition, long offset) {
         Position seen = new Position(offset, epochOf(partition));
-        return new PartitionEnds(client, topic, partition, cluster::image)
+        return new PartitionEndTags(client, topic, partition, cluster::image)
                 .at(seen)
-                .thenApply(PartitionEnds.End::tag);
+                .thenApply(PartitionEndTags.End::tag);
     }
 
     /** Returns the end of a cursor. */
@@ -147,7 +147,7 @@ public final class CursorEpochs {
 
     private String epochsText(Map<Integer, Long> epochs) {
         if (packs(epochs)) {
-            return "~" + PackedPositions.text(epochs);
+            return "~" + PartitionRunsText.text(epochs);
         }
         StringJoiner text = new StringJoiner(",", "~", "").setEmptyValue("");
         epochs.forEach((partition, epoch) -> text.add(partition + ":" + epoch));
@@ -156,7 +156,7 @@ public final class CursorEpochs {
 
     /** Returns the start of a cursor. */
     String offsetsText(Map<Integer, Long> offsets) {
-        return packs(offsets) ? PackedPositions.text(offsets) : Positions.text(offsets);
+        return packs(offsets) ? PartitionRunsText.text(offsets) : Positions.text(offsets);
     }
 
     /** Returns whether a list is long enough to pack, and every node can parse the result. */

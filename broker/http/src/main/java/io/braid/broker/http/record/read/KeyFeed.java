@@ -16,13 +16,13 @@ final class KeyFeed implements EventFeed {
     private final Client client;
     private final RecordQuery query;
     private final ByOffset live;
-    private KeyScan scan; // null once the stream has caught up
+    private KeyFilterScan scan; // null once the stream has caught up
     private Set<ScanWarning> reported = Set.of();
     private EventFeed byOffset; // null until the stream has caught up
     private boolean closed;
     private boolean lostChunk;
 
-    KeyFeed(KeyScan scan, Client client, RecordQuery query, ByOffset live) {
+    KeyFeed(KeyFilterScan scan, Client client, RecordQuery query, ByOffset live) {
         this.scan = scan;
         this.client = client;
         this.query = query;

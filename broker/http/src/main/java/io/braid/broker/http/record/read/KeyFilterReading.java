@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 /** Reads one page of records through the key index, within the limits of {@link RecordReading}. Used by one thread at a time. */
 final class KeyFilterReading {
     private final Call call;
-    private final KeyScan scan;
+    private final KeyFilterScan scan;
     private final RecordQuery query;
     private final RecordPage page;
     private final long startNs;
 
-    KeyFilterReading(Call call, KeyScan scan, RecordQuery query) {
+    KeyFilterReading(Call call, KeyFilterScan scan, RecordQuery query) {
         this.call = call;
         this.scan = scan;
         this.query = query;

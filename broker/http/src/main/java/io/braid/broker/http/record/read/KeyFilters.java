@@ -23,7 +23,7 @@ public record KeyFilters(Call call, Cluster cluster, RecordSource source, Record
         if (!usesIndex()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return KeyScan.open(new KeySource(call), source, query, decoder, false)
+        return KeyFilterScan.open(new KeySource(call), source, query, decoder, false)
                 .thenCompose(scan -> new KeyFilterReading(call, scan, query).read(readings))
                 .thenApply(Optional::of)
                 .exceptionally(KeyFilters::scanInstead);
@@ -33,7 +33,7 @@ public record KeyFilters(Call call, Cluster cluster, RecordSource source, Record
         if (!usesIndex()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return KeyScan.open(new KeySource(call), source, query, decoder, true)
+        return KeyFilterScan.open(new KeySource(call), source, query, decoder, true)
                 .thenCompose(scan -> scan.requireIndex()
                         .thenApply(ready -> Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))))
                 .exceptionally(KeyFilters::scanInstead);

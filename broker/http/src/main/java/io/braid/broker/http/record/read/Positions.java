@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Parses and formats a reader's position: the next offset in each partition, such as {@code 0:17,3:5}. Omitted
- * partitions are read from the beginning. After a {@link PackedPositions packed list}, such pairs replace its offsets. Stateless.
+ * partitions are read from the beginning. After a {@link PartitionRunsText packed list}, such pairs replace its offsets. Stateless.
  */
 final class Positions {
     /** Positions in the form of a JSON object. */
@@ -17,7 +17,7 @@ final class Positions {
     private Positions() {}
 
     static boolean isPositions(String text) {
-        return text.startsWith(PackedPositions.PREFIX)
+        return text.startsWith(PartitionRunsText.PREFIX)
                 || OBJECT.matcher(text).matches()
                 || (!text.isEmpty() && readPairs(text, new PartitionMap.Builder<>(0)));
     }
@@ -25,12 +25,12 @@ final class Positions {
     static Map<Integer, Long> parse(String text) {
         PartitionMap.Builder<Long> positions = new PartitionMap.Builder<>(0);
         String pairs = OBJECT.matcher(text).matches() ? text.replaceAll("[{}\"\\s]", "") : text;
-        if (text.startsWith(PackedPositions.PREFIX)) {
+        if (text.startsWith(PartitionRunsText.PREFIX)) {
             int comma = text.indexOf(',');
             if (comma < 0) {
-                return PackedPositions.parse(text);
+                return PartitionRunsText.parse(text);
             }
-            PackedPositions.parse(text.substring(0, comma)).forEach(positions::put);
+            PartitionRunsText.parse(text.substring(0, comma)).forEach(positions::put);
             pairs = text.substring(comma + 1);
         }
         if (!pairs.isEmpty() && !readPairs(pairs, positions)) {
@@ -67,7 +67,7 @@ final class Positions {
     record Template(String before, String after) {
         static Template of(Map<Integer, Long> positions, int partition, boolean packed) {
             if (packed) {
-                return new Template(PackedPositions.text(positions) + "," + partition + ":", "");
+                return new Template(PartitionRunsText.text(positions) + "," + partition + ":", "");
             }
             StringBuilder before = new StringBuilder();
             StringBuilder after = new StringBuilder();

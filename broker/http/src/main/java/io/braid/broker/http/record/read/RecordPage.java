@@ -94,7 +94,7 @@ public final class RecordPage {
                 .with("start", coverage.start())
                 .with("end", coverage.end())
                 .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings))
-                .withIf(!ends.isEmpty(), "until", ends.isEmpty() ? "" : PackedPositions.text(ends));
+                .withIf(!ends.isEmpty(), "until", ends.isEmpty() ? "" : PartitionRunsText.text(ends));
         return Response.records(out -> out.putJson(page), memory::growTo);
     }
 

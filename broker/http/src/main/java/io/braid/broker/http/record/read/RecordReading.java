@@ -6,7 +6,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.format.RecordDecoder;
 import io.braid.broker.http.record.format.StoredRecord;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -47,7 +47,7 @@ public final class RecordReading {
     private static final int LOOP_BYTES = 512 << 10;
 
     private final Call call;
-    private final Optional<ReadAhead.Slot> slot;
+    private final Optional<PageLeftovers.Slot> slot;
     private final ConcurrencyLimiter readings;
     private final RecordSource source;
     private final RecordQuery query;
@@ -71,7 +71,7 @@ public final class RecordReading {
     private int nextBytes = FIRST_BYTES;
     private int lastEpoch = -1;
     /** The state that the previous page has left, or null. */
-    private ReadAhead.Rest continued;
+    private PageLeftovers.Rest continued;
     /** The size up to which a continued read fills its buffers, or 0 if it buffers only this page. */
     private long aheadBytes;
 
@@ -84,7 +84,7 @@ public final class RecordReading {
             RecordSource source,
             RecordQuery query,
             RecordDecoder decoder,
-            Optional<ReadAhead.Slot> slot) {
+            Optional<PageLeftovers.Slot> slot) {
         this.call = call;
         this.slot = slot;
         this.readings = readings;
@@ -377,7 +377,7 @@ public final class RecordReading {
             scannedBytes += fetched.sizeBytes();
             long from = wanted.getOrDefault(fetched.partition(), Long.MAX_VALUE);
             int partition = fetched.partition();
-            long next = RecordScan.forEach(
+            long next = FetchedRecordScan.forEach(
                     fetched,
                     from,
                     record -> buffer(partition, record, share),

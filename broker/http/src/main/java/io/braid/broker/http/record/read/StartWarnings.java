@@ -3,7 +3,7 @@ package io.braid.broker.http.record.read;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.scan.RangeSet;
 import java.util.List;
@@ -76,7 +76,7 @@ public record StartWarnings(Call call, Cluster cluster, RecordSource source, Rec
     private CompletableFuture<Boolean> lacksOlderRecordAfter(int partition, long offset) {
         return source.peek(partition, offset + 1).thenApply(fetched -> {
             long[] timestampMs = {Long.MAX_VALUE};
-            RecordScan.forEach(
+            FetchedRecordScan.forEach(
                     fetched,
                     offset + 1,
                     record -> {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A scan's progress in a moved partition, which it must fetch by offset. Used by one thread at a time. */
-final class PartitionLane extends Lane {
+final class PartitionLane extends ScanLane {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private long offset;

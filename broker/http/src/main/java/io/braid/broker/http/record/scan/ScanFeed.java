@@ -77,7 +77,7 @@ public final class ScanFeed implements EventFeed {
             chunk.markAsUnread();
         }
         addNewWarnings(chunk); // so that a reader has them before it acts on a record
-        for (Optional<Lane> lane = progress.oldest();
+        for (Optional<ScanLane> lane = progress.oldest();
                 lane.isPresent() && !chunk.isUnread() && chunk.hasRoom() && decoder.hasTime();
                 lane = progress.oldest()) {
             progress.read(lane.get(), record -> {

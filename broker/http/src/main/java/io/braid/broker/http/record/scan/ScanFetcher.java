@@ -37,15 +37,15 @@ final class ScanFetcher {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(ScanSource.RETRY_MS);
 
     /** @param update applies the response to the lanes; the thread that receives it does not own them */
-    private record InFlight(Collection<? extends Lane> lanes, CompletableFuture<Runnable> update) {}
+    private record InFlight(Collection<? extends ScanLane> lanes, CompletableFuture<Runnable> update) {}
 
     private final ScanSource source;
     private final ScanProgress progress;
     private final RecordDecoder decoder;
     private final Map<Integer, InFlight> inFlight = new HashMap<>();
     private final Map<Integer, Long> movedDigests = new HashMap<>();
-    private final Map<Lane, Long> retryAtNs = new HashMap<>();
-    private final Set<Lane> corrupt = new HashSet<>();
+    private final Map<ScanLane, Long> retryAtNs = new HashMap<>();
+    private final Set<ScanLane> corrupt = new HashSet<>();
     private long receivedBytes;
     private int rounds;
 
@@ -66,12 +66,12 @@ final class ScanFetcher {
      * @param laneBytes the size to request for each lane
      * @param beforeWaiting see {@link RecordDecoder#prepare}
      */
-    CompletableFuture<?> fetch(Predicate<Lane> wanted, int laneBytes, int maxWaitMs, LongConsumer beforeWaiting) {
+    CompletableFuture<?> fetch(Predicate<ScanLane> wanted, int laneBytes, int maxWaitMs, LongConsumer beforeWaiting) {
         long nowNs = source.client().runtime().nowNs();
         retryAtNs.values().removeIf(atNs -> atNs - nowNs <= 0);
-        Set<Lane> busy = new HashSet<>(retryAtNs.keySet());
+        Set<ScanLane> busy = new HashSet<>(retryAtNs.keySet());
         inFlight.values().forEach(request -> busy.addAll(request.lanes()));
-        Predicate<Lane> due = wanted.and(lane -> lane.isEmpty() && !busy.contains(lane));
+        Predicate<ScanLane> due = wanted.and(lane -> lane.isEmpty() && !busy.contains(lane));
         int waitMs = retryAtNs.isEmpty() ? maxWaitMs : Math.min(maxWaitMs, ScanSource.RETRY_MS);
 
         source.byLeader(
@@ -179,7 +179,7 @@ final class ScanFetcher {
             } catch (CompletionException e) {
                 request.lanes().forEach(lane -> onFailure(lane, e));
             }
-            for (Lane lane : request.lanes()) {
+            for (ScanLane lane : request.lanes()) {
                 lane.buffered().forEach(received::add);
                 lane.obstacle()
                         .ifPresent(reason ->
@@ -190,14 +190,14 @@ final class ScanFetcher {
     }
 
     /** Fails the read at corruption that no replica can repair, after the records that were received before it. */
-    private void onError(Lane lane, Errors error, String corruption) {
+    private void onError(ScanLane lane, Errors error, String corruption) {
         if (error == Errors.CORRUPT_MESSAGE && (receivedBytes == 0 || !corrupt.add(lane))) {
             throw HttpError.of(error, "cannot read topic " + source.topic().name() + ": " + corruption);
         }
         onFailure(lane, source.failure(error));
     }
 
-    private static void onFailure(Lane lane, RuntimeException failure) {
+    private static void onFailure(ScanLane lane, RuntimeException failure) {
         if (!ScanSource.isRetriable(failure)) {
             throw failure;
         }

@@ -5,7 +5,7 @@ import io.braid.broker.http.record.format.StoredRecord;
 import io.braid.broker.http.record.read.CursorText;
 import io.braid.broker.http.record.read.RecordQuery;
 import io.braid.broker.http.record.read.ScanWarning;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.cursor.ShardProgress;
@@ -34,7 +34,7 @@ final class ScanProgress {
     private final long fromMs;
     private final Map<Integer, ShardLane> shards = new TreeMap<>();
     private final Map<Integer, PartitionLane> moved = new TreeMap<>();
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<ScanLane> lanes = new ArrayList<>();
     private final Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
     private final int[] recentPartitions = new int[RECENT_PARTITIONS];
     private final long[] recentOffsets = new long[RECENT_PARTITIONS];
@@ -77,7 +77,7 @@ final class ScanProgress {
         return moved;
     }
 
-    Stream<Lane> lanes() {
+    Stream<ScanLane> lanes() {
         return lanes.stream();
     }
 
@@ -104,7 +104,7 @@ final class ScanProgress {
     }
 
     /** Returns the lane whose first batch is the oldest, or empty if no batch is buffered. */
-    Optional<Lane> oldest() {
+    Optional<ScanLane> oldest() {
         return lanes().filter(lane -> !lane.isEmpty())
                 .min(Comparator.comparingLong(lane -> lane.first().timestampMs()));
     }
@@ -114,8 +114,8 @@ final class ScanProgress {
      *
      * @param sink receives each match when the cursor has just passed it, and returns whether it accepts more
      */
-    void read(Lane lane, Predicate<StoredRecord> sink) {
-        Lane.Batch batch = lane.first();
+    void read(ScanLane lane, Predicate<StoredRecord> sink) {
+        ScanLane.Batch batch = lane.first();
         int partition = batch.partition();
         if (batch.data()
                 .lossIn(batch.from(), batch.end())
@@ -127,7 +127,7 @@ final class ScanProgress {
             return;
         }
         boolean[] skipRest = {true};
-        RecordScan.forEach(
+        FetchedRecordScan.forEach(
                 batch.data(),
                 batch.from(),
                 record -> {
@@ -154,7 +154,7 @@ final class ScanProgress {
         return fromMs != Cursor.ANY_TIME && timestampMs < fromMs;
     }
 
-    private void advance(Lane lane, long next) {
+    private void advance(ScanLane lane, long next) {
         int partition = lane.first().partition();
         recentPartitions[partition % RECENT_PARTITIONS] = partition;
         recentOffsets[partition % RECENT_PARTITIONS] = next;
@@ -179,7 +179,7 @@ final class ScanProgress {
     /** Returns the warnings since the start of this scan, and the obstacles that it currently waits for. */
     Set<ScanWarning> warnings() {
         Set<ScanWarning> all = EnumSet.copyOf(warnings);
-        lanes().filter(Lane::isEmpty).forEach(lane -> lane.obstacle().ifPresent(all::add));
+        lanes().filter(ScanLane::isEmpty).forEach(lane -> lane.obstacle().ifPresent(all::add));
         return all;
     }
 
@@ -192,6 +192,6 @@ final class ScanProgress {
     }
 
     long heldBytes() {
-        return lanes().mapToLong(Lane::heldBytes).sum();
+        return lanes().mapToLong(ScanLane::heldBytes).sum();
     }
 }

@@ -50,7 +50,7 @@ public final class ScanReading {
         boolean mayFetch = mayFetch();
         boolean mustFetch = mayFetch && mustFetch();
         while (!page.isFull() && !mustFetch) {
-            Optional<Lane> lane = progress.oldest();
+            Optional<ScanLane> lane = progress.oldest();
             if (lane.isEmpty()) {
                 return mayFetch && progress.lanes().anyMatch(ScanReading::isWanted) ? fetch() : respond();
             }
@@ -86,7 +86,7 @@ public final class ScanReading {
     }
 
     /** A page waits for an election, but not for a transaction. */
-    private static boolean isWanted(Lane lane) {
+    private static boolean isWanted(ScanLane lane) {
         return lane.isEmpty() && !lane.atEnd() && !lane.obstacle().equals(Optional.of(ScanWarning.OPEN_TRANSACTION));
     }
 
@@ -141,7 +141,7 @@ public final class ScanReading {
                 fetcher.receivedBytes(),
                 progress.scannedRecords(),
                 start.isStart(),
-                progress.lanes().allMatch(Lane::atEnd),
+                progress.lanes().allMatch(ScanLane::atEnd),
                 progress.warnings(),
                 ends);
         return page.toResponse(Map.of(), progress.cursorText(), coverage);

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * A scan's progress in one shard. It stops before a batch of an open transaction, because a cursor has no room for the
  * partitions to which it would have to return. Used by one thread at a time.
  */
-final class ShardLane extends Lane {
+final class ShardLane extends ScanLane {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private ShardProgress cursor;

@@ -3,8 +3,8 @@ package io.braid.broker.http.record.write;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.record.read.PartitionEnds;
-import io.braid.broker.http.record.read.PartitionEnds.End;
+import io.braid.broker.http.record.read.PartitionEndTags;
+import io.braid.broker.http.record.read.PartitionEndTags.End;
 import io.braid.broker.http.record.read.TopicTag;
 import io.braid.protocol.cursor.Position;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param copiedEnd the offset up to which the tags of a link's source describe the same records here, or -1
  */
 public record ConditionalWrite(
-        Preconditions conditions, TopicTag tag, long copiedEnd, PartitionEnds ends, RecordWriting writing) {
+        Preconditions conditions, TopicTag tag, long copiedEnd, PartitionEndTags ends, RecordWriting writing) {
     private static final int MAX_ATTEMPTS = 20;
 
     /** Returns whether a write may create its topic. A missing topic satisfies {@code If-Match: "0"}. */

@@ -13,7 +13,7 @@ import io.braid.broker.http.record.format.ValueFormat;
 import io.braid.broker.http.record.write.NewRecord;
 import io.braid.broker.http.record.write.RecordParser;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.FetchedRecordScan;
 import io.braid.protocol.Principal;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.ByteArrayInputStream;
@@ -109,7 +109,7 @@ class RecordRulesTest {
                 partition += random.nextInt(10) == 0 ? 1 + random.nextInt(1000) : 1;
                 offsets.put(partition, random.nextLong(bound));
             }
-            assertThat(Positions.parse(PackedPositions.text(offsets))).isEqualTo(offsets);
+            assertThat(Positions.parse(PartitionRunsText.text(offsets))).isEqualTo(offsets);
 
             int varied = List.copyOf(offsets.keySet()).get(random.nextInt(offsets.size()));
             String packed = Positions.Template.of(offsets, varied, true).at(17);
@@ -124,7 +124,7 @@ class RecordRulesTest {
     void packedFormatIsStable() {
         Map<Integer, Long> offsets = new TreeMap<>(Map.of(0, 17L, 1, 16L, 3, 5L, 4, 5L));
 
-        assertThat(PackedPositions.text(offsets)).isEqualTo("p.RAMpAQE");
+        assertThat(PartitionRunsText.text(offsets)).isEqualTo("p.RAMpAQE");
     }
 
     @Test
@@ -165,7 +165,7 @@ class RecordRulesTest {
         log.forEach(one -> all.put(one.buffer()));
         all.flip();
         List<String> shown = new ArrayList<>();
-        long next = RecordScan.forEach(
+        long next = FetchedRecordScan.forEach(
                 all,
                 List.of(new AbortedTransaction().setProducerId(7).setFirstOffset(0)),
                 0,
@@ -182,7 +182,7 @@ class RecordRulesTest {
         MemoryRecords log = MemoryRecords.withRecords(
                 5, Compression.gzip().build(), new SimpleRecord(9, null, new byte[Fetched.MAX_BYTES + 1]));
         List<String> shown = new ArrayList<>();
-        long next = RecordScan.forEach(
+        long next = FetchedRecordScan.forEach(
                 log.buffer(),
                 List.of(),
                 0,
@@ -194,13 +194,13 @@ class RecordRulesTest {
 
     @Test
     void recordWithTooManyHeadersBecomesAPlaceholder() {
-        Header[] headers = new Header[RecordScan.MAX_HEADERS + 1];
+        Header[] headers = new Header[FetchedRecordScan.MAX_HEADERS + 1];
         Arrays.fill(headers, new RecordHeader("", null));
         MemoryRecords log =
                 MemoryRecords.withRecords(5, Compression.NONE, new SimpleRecord(9, null, new byte[1], headers));
         List<String> shown = new ArrayList<>();
 
-        RecordScan.forEach(
+        FetchedRecordScan.forEach(
                 log.buffer(),
                 List.of(),
                 0,
