@@ -107,7 +107,7 @@ class KeyIndexClusterTest {
     @Test
     void aRuleAppliesToAReplicaThatWasDownAndCorruptionIsRebuilt() throws Exception {
         cluster.createTopic(topic, 1, Map.of());
-        write(1000, 100, "zstd");
+        write(1000, 10, "zstd"); // A start verifies only runs of up to 64 KiB, and this one may not be compressed yet.
         int leader = cluster.leader(topic);
         cluster.stop(leader);
         set(topic + "*", "true");
