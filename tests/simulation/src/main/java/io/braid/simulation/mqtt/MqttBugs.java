@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 
 /** The planted bugs of MQTT. */
@@ -68,8 +69,8 @@ public final class MqttBugs {
             bug(
                     "mqtt-retained-outdated",
                     "only messages with an id replace a retained message",
-                    "MessageStore.retain",
-                    call -> call.argument(Optional.class).isPresent() ? call.proceed() : done()),
+                    "RetainedStore.changes",
+                    call -> call.argument(Optional.class).isPresent() ? call.proceed() : Stream.empty()),
             bug(
                     "mqtt-share-drops-messages",
                     "a member that leaves accepts its unacknowledged messages",
