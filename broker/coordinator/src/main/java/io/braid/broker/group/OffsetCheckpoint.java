@@ -103,7 +103,11 @@ public record OffsetCheckpoint(CoordinatorPosition position, List<Long> runs, He
                 .array();
     }
 
-    /** @throws MalformedException if the bytes are not a checkpoint of this version */
+    /**
+     * Parses a stored checkpoint.
+     *
+     * @throws MalformedException if the bytes are not a checkpoint of this version
+     */
     public static OffsetCheckpoint decode(byte[] bytes, RecordLayout<GroupRecord> layout) {
         byte[] body = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
         if (body.length == 0

@@ -33,6 +33,8 @@ public final class ListenerPorts implements AutoCloseable {
     }
 
     /**
+     * Reserves every configured address.
+     *
      * @throws NodeStartException if an address is unavailable; the message lists each such address, its key and a
      *     fix
      */

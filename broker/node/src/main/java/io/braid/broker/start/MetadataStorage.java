@@ -42,7 +42,11 @@ public final class MetadataStorage {
                 Optional.empty());
     }
 
-    /** @param logDirectory a usable log directory, whose lock also covers the copy */
+    /**
+     * Opens the metadata copy of a node without a controller.
+     *
+     * @param logDirectory a usable log directory, whose lock also covers the copy
+     */
     public static BrokerSession.Storage ofBroker(
             NodeRuntime runtime, NodeConfig config, Path logDirectory, QuorumNode.FatalListener fatal) {
         Path directory = logDirectory.resolve("metadata-copy");

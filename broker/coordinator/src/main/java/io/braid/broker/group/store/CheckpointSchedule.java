@@ -40,7 +40,11 @@ public final class CheckpointSchedule {
                         || log.highWatermark() - passedOffset >= DECLINED_RETRY_FACTOR * declinedRecords);
     }
 
-    /** @param log the log when the pass started */
+    /**
+     * Records the result of a pass.
+     *
+     * @param log the log when the pass started
+     */
     public void onPassed(CheckpointPass.Result result, ReplicaRecords log) {
         unverified = false;
         checkpoint = result.checkpoint();

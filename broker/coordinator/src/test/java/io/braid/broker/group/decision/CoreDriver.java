@@ -240,7 +240,11 @@ public final class CoreDriver {
         return heartbeat(group, generation, memberId, null);
     }
 
-    /** @param instanceId null for a dynamic member */
+    /**
+     * Sends a classic heartbeat.
+     *
+     * @param instanceId null for a dynamic member
+     */
     public Errors heartbeat(String group, int generation, String memberId, String instanceId) {
         HeartbeatRequestData request = new HeartbeatRequestData()
                 .setGroupId(group)
@@ -272,7 +276,11 @@ public final class CoreDriver {
         return commit(group, memberId, null, generation, topic, partition, offset);
     }
 
-    /** @param instanceId null for a dynamic member */
+    /**
+     * Commits an offset as a member.
+     *
+     * @param instanceId null for a dynamic member
+     */
     public Errors commit(
             String group,
             String memberId,

@@ -21,10 +21,18 @@ public final class WriteSampler {
     /** The weight from which every batch is counted.  */
     private static final int STRIDE = 8192;
 
-    /** @param weight a lower bound for the partition's bytes plus the cost of its records, apart from sampling error */
+    /**
+     * The load of one partition.
+     *
+     * @param weight a lower bound for the partition's bytes plus the cost of its records, apart from sampling error
+     */
     public record Count(Uuid topicId, int storedAs, long weight) {}
 
-    /** @param hottest in descending order */
+    /**
+     * The writes of a shard.
+     *
+     * @param hottest in descending order
+     */
     public record Sample(long bytes, long records, List<Count> hottest) {}
 
     private final Uuid[] topics = new Uuid[SLOTS];

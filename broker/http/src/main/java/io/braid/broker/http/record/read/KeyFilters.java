@@ -18,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
  * the index has only their bytes. Each method returns empty if the caller must scan. Immutable.
  */
 public record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery query, RecordDecoder decoder) {
-    /** @param readings limits the reads that are not small */
+    /**
+     * Returns a page from the index, or empty if the query needs a scan.
+     *
+     * @param readings limits the reads that are not small
+     */
     public CompletableFuture<Optional<Response>> page(ConcurrencyLimiter readings) {
         if (!usesIndex()) {
             return CompletableFuture.completedFuture(Optional.empty());

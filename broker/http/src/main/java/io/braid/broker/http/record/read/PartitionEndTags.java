@@ -32,7 +32,11 @@ public record PartitionEndTags(Client client, TopicImage topic, int partition, S
                 .thenCompose(end -> leaderEpoch() == epoch ? CompletableFuture.completedFuture(end) : current());
     }
 
-    /** @param seen an offset, and the epoch of the leader that reported it */
+    /**
+     * Returns a known end with its ETag.
+     *
+     * @param seen an offset, and the epoch of the leader that reported it
+     */
     public CompletableFuture<End> at(Position seen) {
         TopicTag tag = TopicTag.of(topic, images.get());
         if (!tag.withEpochs() || seen.epoch() <= 0) {

@@ -31,7 +31,11 @@ public record ConditionalWrite(
                 || conditions.requiredTags().orElse(List.of()).contains("0");
     }
 
-    /** @param created whether the topic was missing when the request arrived */
+    /**
+     * Returns whether the conditions hold wherever the partition ends.
+     *
+     * @param created whether the topic was missing when the request arrived
+     */
     public static boolean alwaysHolds(Preconditions conditions, boolean created) {
         return !conditions.requiresAbsence()
                 && conditions.requiredTags().isEmpty()

@@ -45,7 +45,11 @@ public record KeyAppend(
         CompletableFuture<Response> unlessStored(CompletableFuture<Response> conditional);
     }
 
-    /** @param indexed whether the topic has {@code key.index} */
+    /**
+     * Appends the records if the preconditions hold.
+     *
+     * @param indexed whether the topic has {@code key.index}
+     */
     public CompletableFuture<Response> write(boolean indexed) {
         if (conditions.isEmpty()) {
             return writing.apply(Optional.empty()).write();
