@@ -129,16 +129,19 @@ final class SurvivingCopies extends Actor {
         }
     }
 
-    /** The leader will commit its tail. If that has the only copy of a corrupt entry, followers need an operator. */
+    /** The leader will commit its tail. If no replica has an intact copy of an entry there, followers need an operator. */
     private void checkTail(ShardImage now) {
-        long othersEndLsn = mounted.entrySet().stream()
+        List<DiskCopy> others = mounted.entrySet().stream()
                 .filter(copy -> copy.getKey() != now.leader())
-                .mapToLong(copy -> copy.getValue().endLsn())
-                .reduce(committed.endLsn(), Math::max);
+                .map(Map.Entry::getValue)
+                .toList();
         if (!world.isDataLost()
                 && on(now.leader()).stream()
                         .flatMap(copy -> copy.corruptLsns().stream())
-                        .anyMatch(one -> one >= othersEndLsn)) {
+                        .anyMatch(one -> one >= committed.endLsn()
+                                && others.stream()
+                                        .allMatch(copy -> one >= copy.endLsn()
+                                                || copy.corruptLsns().contains(one)))) {
             world.log("no disk has an uncommitted entry of " + now);
             world.onDataLost();
         }
