@@ -15,16 +15,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads and lists keys with the sender's permissions. Runs on the sender's loop. */
-public record KeyReads(DataService data, Sender from) implements KeyReader.Transport {
+/**
+ * Reads and lists keys with the sender's permissions. Runs on the sender's loop.
+ *
+ * @param patient see {@link KeyReader#read}
+ */
+public record KeyReads(DataService data, Sender from, boolean patient) implements KeyReader.Transport {
     private static final long TIMEOUT_MS = 5_000;
 
     public CompletableFuture<KeyList> list(KeyListQuery query) {
-        return KeyReader.list(query, this, TIMEOUT_MS, false);
+        return KeyReader.list(query, this, TIMEOUT_MS, patient);
     }
 
     public CompletableFuture<KeyResult> read(KeyQuery query) {
-        return KeyReader.read(query, this, TIMEOUT_MS, false);
+        return KeyReader.read(query, this, TIMEOUT_MS, patient);
     }
 
     @Override

@@ -134,7 +134,7 @@ public final class SharedWriter {
 
     /** Like the overload with a reader, but a failed read yields a {@link KeyReadException}. */
     public CompletableFuture<KeysAppended> append(Sender from, List<KeyWrite> keys, Optional<CommandId> id) {
-        return append(from, keys, id, new KeyReads(data, from)::read);
+        return append(from, keys, id, new KeyReads(data, from, false)::read);
     }
 
     /**

@@ -117,17 +117,20 @@ final class Worker {
     CompletableFuture<Page> read(Caller caller, TopicImage topic, Source source, int maxBytes) {
         return services.reader()
                 .read(caller, loop, topic, source.partition(), Position.at(source.offset()), maxBytes)
-                .thenApply(page -> {
-                    // A log that lacks the record in a later epoch has lost it.
-                    if (page.next() <= source.offset()
-                            && page.nextPosition().hasEpoch()
-                            && page.nextPosition().epoch() <= source.epoch()
-                            && source.topicId().equals(topic.id())) {
-                        throw Reason.BUSY.because(
-                                "the leader of topic " + topic.name() + " is behind the session; reconnect");
-                    }
-                    return page;
-                });
+                .thenCompose(page ->
+                        page.next() > source.offset() || !source.topicId().equals(topic.id())
+                                ? CompletableFuture.completedFuture(page)
+                                : requireLost(caller, topic, source).thenApply(lost -> page));
+    }
+
+    /** A new leader's fetches end early until it knows what is committed, so only its end offset and epoch prove a loss. */
+    private CompletableFuture<Void> requireLost(Caller caller, TopicImage topic, Source source) {
+        return services.reader().ends(caller, loop, topic).thenAccept(ends -> {
+            Position end = ends.get(source.partition());
+            if (end.offset() > source.offset() || (end.hasEpoch() && end.epoch() <= source.epoch())) {
+                throw Reason.BUSY.because("the leader of topic " + topic.name() + " is behind the session; reconnect");
+            }
+        });
     }
 
     TopicSettings settings(TopicImage topic) {
@@ -144,8 +147,9 @@ final class Worker {
         return new Sender(caller, loop, pauseMs -> {}, () -> false);
     }
 
+    /** The node's own reads wait for an index that is being built, because they have no alternative. */
     KeyReads keys(Caller caller) {
-        return new KeyReads(services.data(), sender(caller));
+        return new KeyReads(services.data(), sender(caller), caller.equals(Access.NODE));
     }
 
     /** Runs a read in its holder's turn. The result must be charged or dropped in its callback. */
