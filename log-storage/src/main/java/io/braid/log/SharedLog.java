@@ -151,6 +151,7 @@ public final class SharedLog implements AutoCloseable {
                 new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
         this.repairs = new LogRepairs(this, context, state, manifest, maintenance);
         this.keyIndex = new KeyIndex(context, pins, flusher, flusher::flushedLsn);
+        maintenance.damage().onRepair(keyIndex::retryBuilds);
         this.scrub = new LogScrub(
                 context, maintenance.damage(), checkpoints, keyIndex, flusher::flushedPosition, tail::logTag);
         this.erasure = new LogErasure(

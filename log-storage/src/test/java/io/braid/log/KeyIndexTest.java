@@ -43,6 +43,8 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size, memory and failures of a key index. {@link KeyIndexModelTest} checks its results. */
 class KeyIndexTest extends CompactedLog {
@@ -382,8 +384,9 @@ class KeyIndexTest extends CompactedLog {
         assertThat(rejected).isEqualTo(1);
     }
 
-    @Test
-    void anUnreadableBatchFailsOnlyItsTopicUntilItIsDeleted() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnreadableBatchFailsOnlyItsTopicUntilItIsDeleted(boolean repaired) throws IOException {
         settle();
         append(0, Keyed.unreadable(0));
         write(TOPIC, 0, List.of("a"), "");
@@ -398,7 +401,10 @@ class KeyIndexTest extends CompactedLog {
         EntryBatch entries = new EntryBatch();
         entries.addLogStart(COMPACTED, 1, 0, 0, start);
         log.append(entries);
-        keys.settle(log.log, 600_000);
+        if (repaired) {
+            log.log.keyIndex().retryBuilds();
+        }
+        keys.settle(log.log, repaired ? 0 : 600_000);
         assertThat(offsets(TOPIC, "a")).containsExactly(start);
         assertThat(log.log.keyIndex().failure()).isEmpty();
     }

@@ -72,6 +72,7 @@ public final class LogDamage {
     private volatile boolean beyondRepair;
     private volatile int noIntactLeaderEpoch = -1;
     private volatile boolean pointsTried;
+    private volatile Runnable onRepair = () -> {};
     private Segment lastSuspect;
     private long lastSuspectMs;
 
@@ -292,6 +293,7 @@ public final class LogDamage {
             beyondRepair = false;
             changed = true;
             segment.onRepaired();
+            onRepair.run();
         }
     }
 
@@ -342,6 +344,11 @@ public final class LogDamage {
             }
         });
         return !holes().equals(before);
+    }
+
+    /** Sets what runs when a corrupt segment is intact again. It must not block. */
+    public void onRepair(Runnable action) {
+        onRepair = action;
     }
 
     /** Returns whether a segment has turned out to be corrupt or repaired since the last call. */

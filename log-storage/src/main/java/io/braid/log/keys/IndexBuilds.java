@@ -123,6 +123,11 @@ final class IndexBuilds {
         return build == null ? 100 : build.percent;
     }
 
+    /** Any thread. */
+    void retry() {
+        scanRequested = true;
+    }
+
     /** Returns the reason why some topic cannot be built. Any thread. */
     Optional<String> failure() {
         return failures.values().stream().findFirst();

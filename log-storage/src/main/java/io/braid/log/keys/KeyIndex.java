@@ -139,6 +139,14 @@ public final class KeyIndex {
         return parts == null ? Optional.empty() : parts.builds.failure().or(parts.merges::failure);
     }
 
+    /** Repeats the failed builds without their pause, because the cause may have ended. Any thread. */
+    public void retryBuilds() {
+        Parts parts = open;
+        if (parts != null) {
+            parts.builds.retry();
+        }
+    }
+
     /** Returns whether the next snapshot should have contents. */
     public boolean needsContents(KeyIndexPolicy policy, boolean forMaintenance) {
         Parts parts = open;
