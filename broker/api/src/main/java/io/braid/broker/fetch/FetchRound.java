@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -262,7 +263,11 @@ final class FetchRound {
             reads.loadCold();
             failMissing(reading);
             FetchReader.ReadResult found = read(reading);
-            eventLoop.execute(() -> confirmEnds(found));
+            try {
+                eventLoop.execute(() -> confirmEnds(found));
+            } catch (RejectedExecutionException e) {
+                releaseRecords(found); // The node is stopping, and has closed the connection.
+            }
         });
     }
 
