@@ -1,5 +1,7 @@
 package io.braid.log;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -366,6 +368,25 @@ class SegmentRebuildTest {
 
         assertThat(log.readAll(0)).hasSize(expected.get(0).length / 12 * 10 + 2 * BatchHeader.SIZE);
         assertThat(log.readAll(1)).isEqualTo(expected.get(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 12})
+    void segmentThatIsSealedDuringTheLossLinksToTheRebuiltOne(int lostEntries) throws IOException {
+        write(donor, ENTRIES, 7, 0);
+        List<byte[]> before = expected;
+        long[] lost = LongStream.iterate(ENTRIES - lostEntries, lsn -> lsn < ENTRIES, lsn -> lsn + 4).toArray();
+        destroy(log, Loss.FILE_AND_INDEX, lost);
+        write(log, 8, 8, 0);
+        checkAll(log);
+
+        rebuild(BatchFilter.NONE);
+
+        expected = contents();
+        assertIntact();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            assertThat(expected.get(partition)).startsWith(before.get(partition));
+        }
     }
 
     @Test

@@ -19,6 +19,11 @@ public interface SegmentIndexes {
         return -1;
     }
 
+    /** Returns whether a segment has lost batches that no operator has given up. */
+    default boolean mayReturn(int segment) {
+        return false;
+    }
+
     /** Returns the compacted segments as of the same moment as these indexes. */
     default CompactedSegments compacted() {
         return CompactedSegments.NONE;

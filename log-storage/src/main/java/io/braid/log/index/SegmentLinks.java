@@ -13,6 +13,9 @@ final class SegmentLinks {
     /** The maximum number of cached directory searches. Each one buffers a page. */
     private static final int MAX_SEARCHES = 1024;
 
+    /** An upper bound for the timestamps of a lost segment. Its difference from any timestamp fits in a long. */
+    private static final long UNKNOWN_TIMESTAMP = Long.MAX_VALUE - 1;
+
     /**
      * The links of a directory entry.
      *
@@ -32,12 +35,15 @@ final class SegmentLinks {
 
     /**
      * Returns the links of an entry whose previous segment is {@code linked}, or {@link Links#NONE} if that segment was
-     * deleted.
+     * deleted. A link to a lost segment stays, because a repair could otherwise not reach its batches.
      */
     Links of(PartitionKey key, int linked) throws IOException {
         int previousSegment = linked;
         DirectoryEntry previous = find(key, previousSegment);
         if (previous == null && linked >= 0) {
+            if (older.mayReturn(linked)) {
+                return new Links(linked, linked, 1, UNKNOWN_TIMESTAMP);
+            }
             previousSegment = older.previousBeforeLost(linked, key);
             previous = find(key, previousSegment);
         }

@@ -152,6 +152,14 @@ public final class SegmentList implements SegmentIndexes {
         return hasLost(ordinal, ordinal);
     }
 
+    @Override
+    public boolean mayReturn(int ordinal) {
+        return hasLost(ordinal)
+                && losses.stream()
+                        .map(Loss::ordinals)
+                        .anyMatch(one -> !one.accepted() && one.first() <= ordinal && ordinal <= one.last());
+    }
+
     /** Returns the segment that covers an ordinal, or null if it was deleted. */
     public Segment get(int ordinal) {
         if (ordinal >= SegmentManifest.FIRST_COMPACTED) {
@@ -232,6 +240,11 @@ public final class SegmentList implements SegmentIndexes {
             @Override
             public int previousBeforeLost(int segment, PartitionKey key) throws IOException {
                 return segment < ordinal ? SegmentList.this.previousBeforeLost(segment, key) : -1;
+            }
+
+            @Override
+            public boolean mayReturn(int segment) {
+                return segment < ordinal && SegmentList.this.mayReturn(segment);
             }
         };
     }

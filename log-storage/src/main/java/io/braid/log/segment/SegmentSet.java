@@ -159,6 +159,11 @@ public final class SegmentSet implements SegmentIndexes {
         return segments.previousBeforeLost(segment, key);
     }
 
+    @Override
+    public boolean mayReturn(int segment) {
+        return segments.mayReturn(segment);
+    }
+
     /** Returns the last offset that an operator has given up in a partition, or -1. */
     public long lastGivenUp(PartitionKey key) {
         return givenUp.getOrDefault(key, -1L);
