@@ -21,7 +21,7 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 
 /**
  * Forces the election of the best replica, if a shard waits although all replicas have reported and every surviving disk is back.
- * Also gives up the entries that no disk has, in the shard whose losses do not end the run.
+ * Also gives up the entries that no disk has, because followers cannot pass them.
  */
 final class ElectionOperator extends Actor {
     private static final long POLL_MS = 1_000;
@@ -68,12 +68,21 @@ final class ElectionOperator extends Actor {
                 if (waits.containsKey(shard) && world.nowMs() - waits.get(shard).sinceMs > TIMEOUT_MS) {
                     shard.replicas().forEach(copies.apply(shard.id())::excuseCompacted);
                     elect(shard, copies.apply(shard.id()).best(shard), random);
-                } else if (UncleanElections.isExpendable(newest.get(), shard)
-                        && copies.apply(shard.id()).isBeyondRepair(shard.leader())) {
-                    elect(shard, Optional.of(shard.leader()), random);
+                } else if (copies.apply(shard.id()).isBeyondRepair(shard.leader())) {
+                    giveUp(shard, random);
                 }
             }
         }
+    }
+
+    private void giveUp(ShardImage shard, SeededRandom random) throws InterruptedException {
+        if (!UncleanElections.isExpendable(newest.get(), shard)) {
+            copies.apply(shard.id()).expectRebuilt(shard.leader());
+            if (!copies.apply(shard.id()).hasSurvivingRecords(shard.leader())) {
+                return;
+            }
+        }
+        elect(shard, Optional.of(shard.leader()), random);
     }
 
     private void elect(ShardImage shard, Optional<Integer> best, SeededRandom random) throws InterruptedException {
@@ -89,6 +98,7 @@ final class ElectionOperator extends Actor {
         } else if (best.isPresent()) {
             world.check(
                     copies.apply(shard.id()).seemsComplete(best.get())
+                            || copies.apply(shard.id()).hasSurvivingRecords(best.get())
                             || shard.replicas().stream().anyMatch(copies.apply(shard.id())::hasForgottenEpochs)
                             || UncleanElections.isExpendable(newest.get(), shard),
                     "replicas combine their entries",

@@ -1,5 +1,6 @@
 package io.braid.simulation.replication;
 
+import java.util.TreeSet;
 import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.inspect.InspectedEntry;
@@ -32,6 +33,8 @@ final class SurvivingCopies extends Actor {
 
     /** The processes that may have recovered the log before its files were deleted. */
     private final Map<Integer, SimProcess> deletedDuringStart = new TreeMap<>();
+
+    private final Set<Integer> rebuilt = new TreeSet<>();
 
     /** Whether a fault other than a lost page cache has ever struck a replica. */
     private boolean damaged;
@@ -153,7 +156,9 @@ final class SurvivingCopies extends Actor {
         excuseFrom(on(broker)
                 .map(copy -> known ? copy.possibleLsn() : copy.safeLsn())
                 .orElse(0L));
-        excuse(missingFrom(on(broker).stream().toList()));
+        if (!rebuilt.remove(broker)) {
+            excuse(missingFrom(on(broker).stream().toList()));
+        }
         on(broker).ifPresent(DiskCopy::onChosen);
     }
 
@@ -172,6 +177,19 @@ final class SurvivingCopies extends Actor {
                         .filter(copy -> copy.possibleLsn() == committed.endLsn()
                                 && !copy.damage().isDamaged())
                         .isPresent();
+    }
+
+    /** Returns whether a replica has every record that any disk has. The start of an epoch has no records. */
+    boolean hasSurvivingRecords(int broker) {
+        List<Long> gone = missingFrom(List.copyOf(mounted.values()));
+        return rebuilt.contains(broker)
+                || missingFrom(on(broker).stream().toList()).stream()
+                        .allMatch(lsn -> committed.startsEpoch(lsn) || gone.contains(lsn));
+    }
+
+    /** Makes the election of a leader with a gap excuse nothing. Its rebuild must have copied the records that other disks have. */
+    void expectRebuilt(int leader) {
+        on(leader).filter(copy -> copy.damage().hasGap()).ifPresent(copy -> rebuilt.add(leader));
     }
 
     /** Returns whether a replica has lost only the starts of epochs, and cannot prove that another log's epochs are its own. */
