@@ -1,9 +1,9 @@
 package io.braid.controller;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import io.braid.image.replay.ReplayRule;
 import java.util.List;
 import java.util.Map;

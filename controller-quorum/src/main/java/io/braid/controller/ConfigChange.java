@@ -1,6 +1,6 @@
 package io.braid.controller;
 
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,15 +2,15 @@ package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
-import io.braid.image.DeadLetterOwner;
 import io.braid.image.MetadataRecord;
 import io.braid.image.RetentionPause;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
+import io.braid.image.config.DeadLetterOwner;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.Arrays;

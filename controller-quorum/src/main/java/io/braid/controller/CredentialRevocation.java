@@ -1,10 +1,10 @@
 package io.braid.controller;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.acl.DelegationToken;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.braid.image.MetadataRecord.ErasureProgressed;
 import io.braid.image.Restore;
 import io.braid.image.Standby;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureStep;
 import java.util.ArrayList;
 import java.util.List;

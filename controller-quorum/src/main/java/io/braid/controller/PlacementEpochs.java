@@ -1,9 +1,9 @@
 package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
-import io.braid.image.Configs;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.braid.controller;
 
-import io.braid.image.Configs;
 import io.braid.image.Footprint;
 import io.braid.image.SchemaTable;
 import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
+import io.braid.image.config.Configs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,13 +4,13 @@ import static io.braid.controller.SchemaEdit.NOT_PERMITTED;
 
 import io.braid.controller.SchemaEdit.Rejection;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.MirrorLink;
 import io.braid.image.SchemaRecord;
 import io.braid.image.SchemaSubject;
 import io.braid.image.SchemaTable;
 import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
+import io.braid.image.config.Configs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

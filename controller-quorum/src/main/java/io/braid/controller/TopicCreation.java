@@ -2,15 +2,15 @@ package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
-import io.braid.image.TopicMirror;
 import io.braid.image.ViewImage;
+import io.braid.image.config.Configs;
+import io.braid.image.link.TopicMirror;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.image.placement.PoolClass;

@@ -2,9 +2,9 @@ package io.braid.controller;
 
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.ShardImage;
 import io.braid.image.replay.ReplayRule;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import java.util.HexFormat;

@@ -1,5 +1,8 @@
 package io.braid.image;
 
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
+import io.braid.image.config.DeadLetterOwner;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

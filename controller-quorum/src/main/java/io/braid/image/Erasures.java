@@ -1,6 +1,7 @@
 package io.braid.image;
 
 import io.braid.image.collection.TrieMap;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import java.util.Collection;
 import java.util.Comparator;

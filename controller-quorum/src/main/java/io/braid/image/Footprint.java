@@ -2,6 +2,8 @@ package io.braid.image;
 
 import io.braid.image.acl.AclGrant;
 import io.braid.image.acl.DelegationToken;
+import io.braid.image.config.TopicScope;
+import io.braid.image.link.MirrorSource;
 import java.util.Map;
 import java.util.stream.Stream;
 

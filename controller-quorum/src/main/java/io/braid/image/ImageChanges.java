@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.ConfigResourceType;
 import io.braid.image.placement.ShardImage;
 import io.braid.image.placement.ShardList;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placements;
 import io.braid.image.placement.Relocations;
 import io.braid.protocol.message.ByteReader;

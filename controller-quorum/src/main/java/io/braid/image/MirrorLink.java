@@ -1,5 +1,11 @@
 package io.braid.image;
 
+import io.braid.image.config.TopicScope;
+import io.braid.image.config.TopicScopes;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.MirrorState;
+import io.braid.image.link.Promotion;
+import io.braid.image.link.TopicMirror;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.RestoreSpec;
 import java.util.HexFormat;
 import org.apache.kafka.common.Uuid;
 

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.TopicScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.ConfigResourceType;
 import java.util.Map;
 
 /** The settings that keep restored data from expiring before an operator has seen it. Pure. */

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.image.config.Configs;
+
 /** A change to a {@link SchemaTable}. A {@link SchemaVersion} adds or replaces a version. */
 public sealed interface SchemaRecord
         permits SchemaVersion,

@@ -5,6 +5,7 @@ import io.braid.image.SchemaRecord.SchemaStored;
 import io.braid.image.SchemaRecord.SettingsChanged;
 import io.braid.image.SchemaRecord.VersionRemoved;
 import io.braid.image.collection.TrieMap;
+import io.braid.image.config.Configs;
 import io.braid.protocol.message.ByteWriter;
 import java.util.Comparator;
 import java.util.List;

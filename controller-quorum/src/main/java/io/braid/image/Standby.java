@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

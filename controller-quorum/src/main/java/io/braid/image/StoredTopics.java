@@ -4,6 +4,7 @@ import io.braid.image.TopicShapes.Use;
 import io.braid.image.collection.PageArray;
 import io.braid.image.collection.RemovedRows;
 import io.braid.image.collection.TopicHashes;
+import io.braid.image.config.Configs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.image.config.Configs;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,8 @@
 package io.braid.image;
 
+import io.braid.image.config.Configs;
+import io.braid.image.link.MirrorState;
+import io.braid.image.link.TopicMirror;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.image.placement.Relocation;

@@ -2,6 +2,7 @@ package io.braid.image;
 
 import io.braid.image.acl.ResourceName;
 import io.braid.image.acl.ResourceRules;
+import io.braid.image.config.Configs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.braid.image;
 
 import io.braid.image.collection.TopicHashes;
+import io.braid.image.link.TopicMirror;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.function.Function;

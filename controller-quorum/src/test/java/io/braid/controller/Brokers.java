@@ -1,8 +1,8 @@
 package io.braid.controller;
 
 import io.braid.controller.state.LocalController;
-import io.braid.image.ConfigResourceType;
 import io.braid.image.Endpoint;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.image.placement.ShardImage;
 import java.util.List;
 import java.util.Map;

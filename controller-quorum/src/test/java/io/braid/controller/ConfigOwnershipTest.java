@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.controller.state.LocalController;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.DeadLetterOwner;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.DeadLetterOwner;
 import io.braid.protocol.Principal;
 import java.util.List;
 import java.util.Map;

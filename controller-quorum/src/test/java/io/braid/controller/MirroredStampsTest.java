@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.state.LocalController;
 import io.braid.image.CreationStamps;
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

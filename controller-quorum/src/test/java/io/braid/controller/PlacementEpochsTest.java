@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.controller.ConfigChange.Operation;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import java.util.List;

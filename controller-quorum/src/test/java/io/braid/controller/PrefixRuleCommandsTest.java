@@ -6,8 +6,8 @@ import io.braid.controller.ConfigChange.Operation;
 import io.braid.controller.state.LocalController;
 import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

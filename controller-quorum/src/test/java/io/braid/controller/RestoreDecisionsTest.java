@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.state.LocalController;
 import io.braid.controller.state.SnapshotCodec;
-import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
 import io.braid.image.Restore;
 import io.braid.image.Restore.Phase;
 import io.braid.image.RestoreProgress;
-import io.braid.image.RestoreSpec;
 import io.braid.image.Restores;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.Configs;
+import io.braid.image.config.RestoreSpec;
+import io.braid.image.config.TopicScope;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

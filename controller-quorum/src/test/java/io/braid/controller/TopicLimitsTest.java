@@ -7,7 +7,7 @@ import io.braid.controller.ConfigChange.Operation;
 import io.braid.controller.state.LocalController;
 import io.braid.controller.state.SnapshotCodec;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

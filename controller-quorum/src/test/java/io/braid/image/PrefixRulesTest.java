@@ -2,6 +2,7 @@ package io.braid.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import java.util.Locale;

@@ -9,6 +9,8 @@ import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.TopicConfigsChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.MetadataRecord.TopicDeleted;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import java.io.IOException;

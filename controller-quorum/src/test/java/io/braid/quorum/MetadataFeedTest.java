@@ -3,9 +3,9 @@ package io.braid.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.ProducerIdsAllocated;
+import io.braid.image.config.Configs;
 import io.braid.quorum.message.RecordBatch;
 import java.util.Collections;
 import java.util.List;

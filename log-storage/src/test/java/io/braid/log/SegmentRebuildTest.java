@@ -1,7 +1,5 @@
 package io.braid.log;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -23,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rebuilds a log's segments from a replica with other segment boundaries. */
 @Tag("integration")
@@ -375,7 +375,8 @@ class SegmentRebuildTest {
     void segmentThatIsSealedDuringTheLossLinksToTheRebuiltOne(int lostEntries) throws IOException {
         write(donor, ENTRIES, 7, 0);
         List<byte[]> before = expected;
-        long[] lost = LongStream.iterate(ENTRIES - lostEntries, lsn -> lsn < ENTRIES, lsn -> lsn + 4).toArray();
+        long[] lost = LongStream.iterate(ENTRIES - lostEntries, lsn -> lsn < ENTRIES, lsn -> lsn + 4)
+                .toArray();
         destroy(log, Loss.FILE_AND_INDEX, lost);
         write(log, 8, 8, 0);
         checkAll(log);

@@ -9,7 +9,7 @@ import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.braid.cli.mirror;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.DryRun;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.SecretSettings;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;

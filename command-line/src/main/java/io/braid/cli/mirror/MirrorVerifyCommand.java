@@ -8,7 +8,7 @@ import io.braid.cli.console.Progress;
 import io.braid.cli.mirror.verify.Difference;
 import io.braid.cli.mirror.verify.Totals;
 import io.braid.cli.mirror.verify.Verification;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.braid.cli.mirror;
 
 import io.braid.cli.console.CliException;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import picocli.CommandLine.Option;
 
 /** Selects some of a link's topics; a picocli mixin. */

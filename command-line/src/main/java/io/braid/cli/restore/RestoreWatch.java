@@ -8,7 +8,7 @@ import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.OperatorException;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
-import io.braid.image.RestoreSpec;
+import io.braid.image.config.RestoreSpec;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

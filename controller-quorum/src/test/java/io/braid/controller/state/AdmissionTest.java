@@ -9,7 +9,7 @@ import io.braid.controller.ConfigChange;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.braid.image.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 

@@ -34,7 +34,7 @@ import io.braid.broker.topic.TopicDefaults;
 import io.braid.broker.topic.TopicSumsHandler;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import io.braid.protocol.page.PageApis;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.concurrent.CompletableFuture;

@@ -15,7 +15,7 @@ import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Kind;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
-import io.braid.image.DeadLetterOwner;
+import io.braid.image.config.DeadLetterOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

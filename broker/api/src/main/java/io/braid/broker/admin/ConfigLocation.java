@@ -2,14 +2,14 @@ package io.braid.broker.admin;
 
 import io.braid.broker.config.RuleName;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The key under which the metadata stores the configs of a resource.
  *
- * @param type as in {@link io.braid.image.ResourceConfig}
+ * @param type as in {@link io.braid.image.config.ResourceConfig}
  */
 record ConfigLocation(byte type, String name) {
 

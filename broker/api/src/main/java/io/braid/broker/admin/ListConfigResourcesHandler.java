@@ -7,7 +7,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

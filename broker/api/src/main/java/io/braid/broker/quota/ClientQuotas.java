@@ -1,8 +1,8 @@
 package io.braid.broker.quota;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
-import io.braid.image.Configs;
+import io.braid.image.config.ConfigResourceType;
+import io.braid.image.config.Configs;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.braid.broker.quota;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

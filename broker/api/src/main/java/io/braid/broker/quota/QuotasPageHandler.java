@@ -4,7 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;

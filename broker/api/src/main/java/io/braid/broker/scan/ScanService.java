@@ -15,7 +15,7 @@ import io.braid.broker.shard.read.ShardSnapshots;
 import io.braid.broker.shard.retention.ExpiryKeys;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.braid.broker.config.ClientMetricsConfigs;
 import io.braid.broker.config.ClientMetricsConfigs.Subscription;
 import io.braid.broker.config.value.ConfigException;
 import io.braid.image.ClusterImage;
-import io.braid.image.ResourceConfig;
+import io.braid.image.config.ResourceConfig;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

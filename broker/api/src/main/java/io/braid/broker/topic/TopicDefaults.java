@@ -5,8 +5,8 @@ import io.braid.broker.config.key.RuleKeys;
 import io.braid.broker.config.key.TopicDefaultKeys;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.controller.NewTopic;
-import io.braid.image.Configs;
 import io.braid.image.PrefixRules;
+import io.braid.image.config.Configs;
 import org.apache.kafka.common.internals.Topic;
 
 /**

@@ -6,7 +6,7 @@ import io.braid.broker.config.ConfigSource;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Kind;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

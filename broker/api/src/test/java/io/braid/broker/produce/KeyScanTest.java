@@ -3,8 +3,8 @@ package io.braid.broker.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.log.config.Durability;

@@ -13,7 +13,7 @@ import io.braid.broker.config.value.ConfigProblem;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.controller.balance.BalancerSettings;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.HashMap;

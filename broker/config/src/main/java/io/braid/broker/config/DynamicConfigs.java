@@ -1,7 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.Map;
 
 /**

@@ -6,7 +6,7 @@ import io.braid.broker.config.key.QueueSettings;
 import io.braid.broker.config.value.ConfigKey;
 import io.braid.broker.config.value.ConfigValues;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

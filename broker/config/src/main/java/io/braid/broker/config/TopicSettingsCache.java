@@ -1,8 +1,8 @@
 package io.braid.broker.config;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

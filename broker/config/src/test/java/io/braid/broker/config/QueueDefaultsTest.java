@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.braid.broker.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
-import io.braid.image.MirrorState;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicMirror;
+import io.braid.image.config.Configs;
+import io.braid.image.link.MirrorState;
+import io.braid.image.link.TopicMirror;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.braid.broker.start;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.image.placement.ShardImage;
 import io.braid.log.LogDirectory;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.braid.broker.operator.AlterMirrorResponse;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -6,7 +6,7 @@ import io.braid.broker.peer.EmptyTopicsRequest;
 import io.braid.broker.peer.HighWatermarksRequest;
 import io.braid.broker.peer.LedQueuesRequest;
 import io.braid.broker.peer.RestoreWriteRequest;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.protocol.keys.AppendKeysRequest;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.page.GroupsPageRequest;

@@ -3,7 +3,7 @@ package io.braid.broker.handler;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.braid.broker.link;
 
-import io.braid.image.Promotion;
+import io.braid.image.link.Promotion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.braid.broker.operator;
 
 import io.braid.controller.Limits;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.SecretSettings;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicCache;
 import io.braid.image.TopicFile;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicRewrite;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.protocol.Principal;

@@ -1,7 +1,7 @@
 package io.braid.broker.peer;
 
-import io.braid.image.Configs;
-import io.braid.image.SecretSettings;
+import io.braid.image.config.Configs;
+import io.braid.image.link.SecretSettings;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import io.braid.log.copy.SnapshotFile;

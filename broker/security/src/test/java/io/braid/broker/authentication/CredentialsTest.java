@@ -12,7 +12,7 @@ import io.braid.controller.state.MetadataState;
 import io.braid.controller.state.Proposal;
 import io.braid.controller.state.RequestId;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

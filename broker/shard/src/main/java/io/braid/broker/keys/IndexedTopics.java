@@ -2,9 +2,9 @@ package io.braid.broker.keys;
 
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.log.keys.Decompressor;
 import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.keys.KeyIndexPolicy.Setting;

@@ -9,7 +9,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.braid.broker.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.log.read.ExpectedBatches;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
 import io.braid.image.Erasure;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;

@@ -1,8 +1,8 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.shard.read.PartitionSnapshot;
-import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.jmh.BenchmarkBatches;

@@ -2,8 +2,8 @@ package io.braid.broker.produce;
 
 import io.braid.broker.peer.DeadLetterRequest;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
 import io.braid.jmh.BenchmarkBatches;

@@ -2,8 +2,8 @@ package io.braid.simulation.archive;
 
 import io.braid.broker.operator.RestoresResponse;
 import io.braid.broker.operator.StartRestoreRequest;
-import io.braid.image.RestoreSpec;
-import io.braid.image.TopicScope;
+import io.braid.image.config.RestoreSpec;
+import io.braid.image.config.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;

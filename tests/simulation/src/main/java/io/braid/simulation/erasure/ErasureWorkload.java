@@ -7,7 +7,7 @@ import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.Receipts;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import io.braid.simulation.SeededRandom;

@@ -2,7 +2,7 @@ package io.braid.simulation.mirror;
 
 import io.braid.broker.mirror.source.CopyFault;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicMirror;
+import io.braid.image.link.TopicMirror;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.ProducerTable;
 import io.braid.protocol.records.BatchHeader;

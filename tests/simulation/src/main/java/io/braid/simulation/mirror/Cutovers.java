@@ -1,8 +1,8 @@
 package io.braid.simulation.mirror;
 
 import io.braid.image.MirrorLink;
-import io.braid.image.Promotion;
 import io.braid.image.TopicImage;
+import io.braid.image.link.Promotion;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;

@@ -1,6 +1,5 @@
 package io.braid.simulation.replication;
 
-import java.util.TreeSet;
 import io.braid.image.placement.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.inspect.InspectedEntry;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import io.braid.broker.shard.LogHistory;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import io.braid.image.placement.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;

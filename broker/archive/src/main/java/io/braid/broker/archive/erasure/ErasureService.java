@@ -22,7 +22,7 @@ import io.braid.broker.schema.registry.ParsedSchemas;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.Erasure;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.runtime.Shutdown;
 import java.util.List;

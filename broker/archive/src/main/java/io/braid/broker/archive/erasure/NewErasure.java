@@ -20,7 +20,7 @@ import io.braid.image.ErasureExtent;
 import io.braid.image.ErasureTarget;
 import io.braid.image.Erasures;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.braid.broker.archive.erasure;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
-import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.RestoreSpec;
+import io.braid.image.config.TopicScope;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.braid.broker.archive.fence;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

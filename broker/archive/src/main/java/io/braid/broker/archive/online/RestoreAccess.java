@@ -2,8 +2,8 @@ package io.braid.broker.archive.online;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.image.RestoreSpec;
-import io.braid.image.TopicScope;
+import io.braid.image.config.RestoreSpec;
+import io.braid.image.config.TopicScope;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;

@@ -7,7 +7,7 @@ import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
-import io.braid.image.RestoreSpec;
+import io.braid.image.config.RestoreSpec;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;

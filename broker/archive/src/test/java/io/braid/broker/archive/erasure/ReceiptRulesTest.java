@@ -10,7 +10,7 @@ import io.braid.controller.Command;
 import io.braid.controller.state.LocalController;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import io.braid.protocol.runtime.NodeRuntime;

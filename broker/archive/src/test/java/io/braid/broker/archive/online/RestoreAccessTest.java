@@ -2,8 +2,8 @@ package io.braid.broker.archive.online;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.image.RestoreSpec;
-import io.braid.image.TopicScope;
+import io.braid.image.config.RestoreSpec;
+import io.braid.image.config.TopicScope;
 import java.util.List;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.resource.ResourceType;

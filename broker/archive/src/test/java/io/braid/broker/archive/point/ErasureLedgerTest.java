@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.log.store.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;

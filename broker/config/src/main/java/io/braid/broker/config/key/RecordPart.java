@@ -7,7 +7,7 @@ import io.braid.broker.config.value.ConfigType;
 import io.braid.broker.config.value.SchemaValidation;
 import io.braid.broker.config.value.SubjectStrategy;
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
+import io.braid.image.config.Configs;
 import java.util.Map;
 import java.util.Optional;
 

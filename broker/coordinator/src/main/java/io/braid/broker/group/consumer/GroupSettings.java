@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 
 /** The effective values of the settings that a group may override. Immutable. */
 public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {

@@ -3,8 +3,8 @@ package io.braid.broker.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
+import io.braid.image.config.Configs;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

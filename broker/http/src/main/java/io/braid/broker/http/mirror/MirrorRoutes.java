@@ -12,7 +12,7 @@ import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.image.MirrorLink;
-import io.braid.image.Promotion;
+import io.braid.image.link.Promotion;
 import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Locale;

@@ -8,7 +8,7 @@ import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
-import io.braid.image.MirrorSource;
+import io.braid.image.link.MirrorSource;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetSocketAddress;
 import java.util.Comparator;

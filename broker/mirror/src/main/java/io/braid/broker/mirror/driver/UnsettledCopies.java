@@ -12,7 +12,7 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.placement.ShardImage;
 import java.time.Duration;
 import java.util.ArrayList;

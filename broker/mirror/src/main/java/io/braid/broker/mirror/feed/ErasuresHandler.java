@@ -16,7 +16,7 @@ import io.braid.image.ErasureTarget;
 import io.braid.image.MetadataRecord.ErasureProgressed;
 import io.braid.image.Standby;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import io.braid.protocol.text.ControlCharacters;

@@ -6,7 +6,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicMirror;
+import io.braid.image.link.TopicMirror;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package io.braid.broker.mirror.promote;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.image.TopicMirror;
+import io.braid.image.link.TopicMirror;
 import java.util.Arrays;
 import java.util.Optional;
 

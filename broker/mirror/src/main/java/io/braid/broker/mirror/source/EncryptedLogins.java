@@ -3,8 +3,8 @@ package io.braid.broker.mirror.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.config.key.LinkLoginKeys;
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@ package io.braid.broker.mirror.source;
 
 import io.braid.broker.config.key.LinkLoginKeys;
 import io.braid.broker.config.value.TextFile;
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.braid.broker.mirror.standby;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.braid.broker.mirror.sync;
 
 import io.braid.broker.admin.CreateAclsHandler;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
-import io.braid.image.TopicScope;
 import io.braid.image.acl.Acls;
+import io.braid.image.config.TopicScope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

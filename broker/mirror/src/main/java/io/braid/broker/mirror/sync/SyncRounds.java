@@ -4,7 +4,7 @@ import io.braid.broker.mirror.source.AdminResponses;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
-import io.braid.image.MirrorSource;
+import io.braid.image.link.MirrorSource;
 import io.braid.protocol.text.ControlCharacters;
 import java.time.Duration;
 import java.util.ArrayList;

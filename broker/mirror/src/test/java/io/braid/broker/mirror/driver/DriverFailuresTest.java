@@ -15,7 +15,7 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

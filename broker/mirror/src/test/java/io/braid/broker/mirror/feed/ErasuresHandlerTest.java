@@ -8,7 +8,7 @@ import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Standby;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.receipt.ErasureLocation;
 import io.braid.image.receipt.ErasureStep;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.braid.broker.mirror.source;
 
 import io.braid.broker.feed.FeedApis;
 import io.braid.image.MirrorLink;
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.network.LargeFrames;

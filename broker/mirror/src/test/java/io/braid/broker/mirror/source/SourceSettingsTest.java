@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.image.MirrorSource;
-import io.braid.image.SecretSettings;
+import io.braid.image.link.MirrorSource;
+import io.braid.image.link.SecretSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

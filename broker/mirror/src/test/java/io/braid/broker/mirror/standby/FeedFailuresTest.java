@@ -15,7 +15,7 @@ import io.braid.broker.mirror.source.FakeSource;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.MirrorChange;
-import io.braid.image.ConfigResourceType;
+import io.braid.image.config.ConfigResourceType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -11,7 +11,7 @@ import io.braid.controller.Command;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import io.braid.broker.operator.AlterMirrorResponse;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.image.Promotion;
+import io.braid.image.link.Promotion;
 import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

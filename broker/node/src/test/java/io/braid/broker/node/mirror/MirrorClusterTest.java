@@ -19,7 +19,7 @@ import io.braid.broker.node.Waits;
 import io.braid.broker.node.mirror.LinkedClusters.Stored;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.AlterMirrorResponse;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

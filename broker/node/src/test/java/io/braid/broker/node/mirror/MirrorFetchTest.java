@@ -11,7 +11,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.controller.MetadataVersion;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.memory.MemoryShare;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

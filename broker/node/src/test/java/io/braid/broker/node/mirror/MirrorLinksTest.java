@@ -21,7 +21,7 @@ import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.MirrorTopicsResponse;
 import io.braid.controller.Limits;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.protocol.memory.MemoryShare;
 import java.nio.file.Path;
 import java.time.Duration;

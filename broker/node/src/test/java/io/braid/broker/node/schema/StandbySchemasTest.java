@@ -12,7 +12,7 @@ import io.braid.controller.SchemaChange;
 import io.braid.image.SchemaReference;
 import io.braid.image.SchemaTable;
 import io.braid.image.StoredSchema;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

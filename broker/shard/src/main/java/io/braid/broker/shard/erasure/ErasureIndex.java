@@ -8,7 +8,7 @@ import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
 import io.braid.image.Erasures;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
+import io.braid.image.config.TopicScope;
 import io.braid.image.placement.Relocations;
 import io.braid.log.erase.BatchEraser;
 import io.braid.log.erase.ErasedRecords;

@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.config;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.link;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ public record TopicMirror(Uuid linkId, String link, MirrorState state, Uuid idMa
     }
 
     /** Returns whether the entire copy has stopped because its source topic was deleted or replaced. */
-    boolean isOrphaned() {
+    public boolean isOrphaned() {
         return fault(Fault.ALL_PARTITIONS)
                 .filter(reason -> reason.equals(Fault.SOURCE_DELETED) || reason.equals(Fault.SOURCE_RECREATED))
                 .isPresent();

@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.link;
 
 /** The state of a topic that a link created. */
 public enum MirrorState {
@@ -6,7 +6,7 @@ public enum MirrorState {
     MIRRORING,
     /**
      * Like {@link #MIRRORING}, while a promotion waits for the copy to catch up. The link stores this state once for all
-     * topics of the promotion, so only {@link MirrorLink#stateOf} returns it.
+     * topics of the promotion, so only {@code MirrorLink.stateOf} returns it.
      */
     PROMOTING,
     /** Neither the link nor clients can append. The topic returns to copying if the source has received more records. */

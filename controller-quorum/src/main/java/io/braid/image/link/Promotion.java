@@ -1,5 +1,6 @@
-package io.braid.image;
+package io.braid.image.link;
 
+import io.braid.image.config.TopicScope;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,5 +1,6 @@
-package io.braid.image;
+package io.braid.image.link;
 
+import io.braid.image.config.Configs;
 import java.util.Map;
 import java.util.regex.Pattern;
 

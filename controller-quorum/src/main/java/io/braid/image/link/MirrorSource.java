@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.link;
 
 import java.util.Objects;
 

@@ -1,4 +1,4 @@
-package io.braid.image;
+package io.braid.image.config;
 
 import io.braid.protocol.Principal;
 import java.util.Map;
