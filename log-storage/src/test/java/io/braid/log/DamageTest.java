@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import io.braid.log.files.LogFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -190,7 +191,11 @@ class DamageTest {
             }
         }
         if (repair.needsReplay() && log.log.repairs().replayAfterClose(repair)) {
-            log.reopen();
+            Path keyIndex = new LogFiles(log.log.segments().all().get(0).file().path().getParent()).keyManifest();
+            Files.writeString(keyIndex, "built during the gap");
+            log.close();
+            assertThat(keyIndex).doesNotExist();
+            log.open();
             settle(log);
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.log.damage;
 
+import java.nio.file.Files;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -144,6 +145,7 @@ public final class EntryRepair {
     public void prepareReplay() throws IOException {
         LogFiles files = context.files();
         files.removeCheckpointsAbove(gap.orElseThrow().toLsn() - 1);
+        Files.deleteIfExists(files.keyManifest()); // An index that was built during the gap lacks its records.
         files.removeIndexesFrom(deferred.stream()
                 .filter(HolePatch::addsBatches)
                 .mapToInt(patch -> patch.hole().segment().ordinal())
