@@ -206,7 +206,7 @@ final class ReplicaFollowing extends ShardComponent<ShardHost> {
 
     /** A log that cannot replay its entries is also replaced if only its uncommitted tail diverges, which loses nothing. */
     private void logMisfit(EpochEndLsn leaders) {
-        long committedLsn = Math.max(replica.commitLsn(), log.markedCommitLsn());
+        long committedLsn = replica.provenCommitLsn();
         if (replica.truncationPoint(leaders) >= committedLsn) {
             LOG.warn("event=replica_replacing shard={}", host.shardId());
             return;

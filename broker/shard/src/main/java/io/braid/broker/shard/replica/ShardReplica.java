@@ -793,9 +793,16 @@ public final class ShardReplica {
      * after its last entry can make it discard committed entries.
      */
     public boolean mustKeep(long lsn) {
-        return lsn < Math.min(store.nextLsn(), Math.max(commit.commitLsn(), store.markedCommitLsn()))
+        return lsn < Math.min(store.nextLsn(), provenCommitLsn())
                 && (assignment == null
                         || assignment.forcedEpoch() <= store.epochs().latestEpoch());
+    }
+
+    /** Deleted entries count as committed. However, a lost segment with only the start of an epoch also looks deleted. */
+    public long provenCommitLsn() {
+        long last = store.nextLsn() - 1;
+        boolean doubtful = store.startLsn() > last && store.epochs().latestStartLsn() == last;
+        return Math.max(doubtful ? last : commit.commitLsn(), store.markedCommitLsn());
     }
 
     /** Returns whether this follower has stopped following in this epoch, because it {@link #mustKeep} its log. */

@@ -138,6 +138,22 @@ class FollowingReplicaTest {
     }
 
     @Test
+    void missingStartOfAnEpochIsNoReasonToRefuseALeader() throws Exception {
+        assign(1, 5, 1, 2);
+        f.write(first, TestBatches.plain(0, 3, 0));
+        follow();
+        store.startLsn = 2;
+        assertThat(ReplicaFixture.replica(2, store).mustKeep(1)).isTrue();
+
+        assign(2, 6, 1, 2);
+        store.startLsn = 3;
+
+        assertThat(store.nextLsn()).isEqualTo(3);
+        assertThat(ReplicaFixture.replica(2, store).mustKeep(2)).isFalse();
+        assertThat(ReplicaFixture.replica(2, store).mustKeep(1)).isTrue();
+    }
+
+    @Test
     void followerCopiesTheLogIfItCannotReplayToThePointOfDivergence() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
