@@ -1,6 +1,5 @@
 package io.braid.log;
 
-import io.braid.log.files.LogFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -14,6 +13,7 @@ import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.files.LogFiles;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.read.EntryReader;
 import io.braid.log.read.LogOrderReader;
@@ -191,7 +191,8 @@ class DamageTest {
             }
         }
         if (repair.needsReplay() && log.log.repairs().replayAfterClose(repair)) {
-            Path keyIndex = new LogFiles(log.log.segments().all().get(0).file().path().getParent()).keyManifest();
+            Path keyIndex =
+                    new LogFiles(log.log.segments().all().get(0).file().path().getParent()).keyManifest();
             Files.writeString(keyIndex, "built during the gap");
             log.close();
             assertThat(keyIndex).doesNotExist();

@@ -1,6 +1,5 @@
 package io.braid.log.damage;
 
-import java.nio.file.Files;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -10,6 +9,7 @@ import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -28,6 +28,9 @@ final class KeyTail {
     private static final int CHUNK_BITS = 18;
     private static final int MIN_CHUNK_BYTES = 1024;
 
+    /** A group ends at each multiple of this row number, so that a page of a frequent name visits few other rows. */
+    private static final int GROUP_ROWS = 512;
+
     /** The number of entries that a lookup may visit without blocking. */
     static final int MAX_INLINE_STEPS = 8192;
 
@@ -48,7 +51,7 @@ final class KeyTail {
         private final int[] newest;
         private final int[] older;
 
-        /** The next older row in the chain that has another topic or tag. */
+        /** The next older row in the chain that is in another <em>group</em>. A group is a series with one topic and tag. */
         private final int[] olderGroup;
 
         private volatile byte[][] chunks;
@@ -73,8 +76,9 @@ final class KeyTail {
             for (; linked < size; linked++) {
                 int bucket = bucket(topics[linked], Tags.hash(tags[linked]));
                 int previous = newest[bucket];
-                boolean same =
-                        previous > 0 && tags[previous - 1] == tags[linked] && topics[previous - 1] == topics[linked];
+                boolean same = previous > linked / GROUP_ROWS * GROUP_ROWS
+                        && tags[previous - 1] == tags[linked]
+                        && topics[previous - 1] == topics[linked];
                 older[linked] = previous;
                 olderGroup[linked] = same ? olderGroup[previous - 1] : previous;
                 INTS.setRelease(newest, bucket, linked + 1);
@@ -156,7 +160,7 @@ final class KeyTail {
     }
 
     /**
-     * Adds an entry whose offset is above all earlier ones of its name and partition.
+     * Adds an entry whose offset is not below any earlier one of its partition.
      *
      * @param data the name after its topic id, followed by a copy of less than 64 KiB
      */
@@ -272,29 +276,27 @@ final class KeyTail {
             }
         }
 
-        /** Returns the first row of a series from a row of the chain on, or 0. */
-        private int find(int from, byte[] name, long tag) throws WouldBlockException {
+        /** Returns the first row with a tag from a row of the chain on, or 0. */
+        private int group(int from, long tag) throws WouldBlockException {
             int row = from;
-            while (row > 0) {
-                int at = row - 1;
-                boolean inGroup = in.topics[at] == topic && in.tags[at] == tag;
-                if (inGroup
-                        && Arrays.equals(
-                                in.chunk(at), in.nameAt(at), in.nameEnd(at), name, Names.TOPIC_BYTES, name.length)) {
-                    break;
-                }
-                row = step(inGroup ? in.older : in.olderGroup, row);
+            while (row > 0 && (in.tags[row - 1] != tag || in.topics[row - 1] != topic)) {
+                row = step(in.olderGroup, row);
             }
             return row;
+        }
+
+        private boolean hasName(int row, byte[] name) {
+            int at = row - 1;
+            return Arrays.equals(in.chunk(at), in.nameAt(at), in.nameEnd(at), name, Names.TOPIC_BYTES, name.length);
+        }
+
+        private long offsetOf(int row) {
+            return row == 0 ? KeyLookup.END : in.offsets[row - 1];
         }
 
         private abstract class Walk implements Candidates {
             /** The current row of the chain, 0 after the last, or -1 before the first. */
             int row = -1;
-
-            long offset() {
-                return row == 0 ? KeyLookup.END : in.offsets[row - 1];
-            }
 
             @Override
             public RecordCopy copy(long doubts) {
@@ -314,29 +316,57 @@ final class KeyTail {
             return new Walk() {
                 @Override
                 public long next() throws WouldBlockException {
-                    do {
-                        row = find(row < 0 ? newest : step(in.older, row), name, tag);
-                    } while (offset() >= endOffset);
-                    return offset();
+                    row = row < 0 ? start() : group(step(in.older, row), tag);
+                    while (row > 0 && (offsetOf(row) >= endOffset || !hasName(row, name))) {
+                        row = group(step(in.older, row), tag);
+                    }
+                    return offsetOf(row);
+                }
+
+                /** Returns the oldest group that reaches the end offset, or else the newest. */
+                private int start() throws WouldBlockException {
+                    int first = group(newest, tag);
+                    for (int at = first; offsetOf(at) >= endOffset; at = group(step(in.olderGroup, at), tag)) {
+                        first = at;
+                    }
+                    return first;
                 }
             };
         }
 
         Candidates ascending(byte[] name, long tag, long fromOffset) {
             return new Walk() {
-                private IntArrayList found;
+                /** Newest first. Only the last group is expanded into {@link #rows}. */
+                private IntArrayList groups;
+
+                private IntArrayList rows;
 
                 @Override
                 public long next() throws WouldBlockException {
-                    if (found == null) {
-                        found = new IntArrayList();
-                        for (row = find(newest, name, tag); offset() >= fromOffset; ) {
-                            found.addInt(row);
-                            row = find(step(in.older, row), name, tag);
+                    if (groups == null) {
+                        groups = new IntArrayList();
+                        rows = new IntArrayList();
+                        for (int at = group(newest, tag); isWanted(at); at = group(step(in.olderGroup, at), tag)) {
+                            groups.addInt(at);
                         }
                     }
-                    row = found.isEmpty() ? 0 : found.popInt();
-                    return offset();
+                    while (rows.isEmpty() && !groups.isEmpty()) {
+                        expand(groups.popInt());
+                    }
+                    row = rows.isEmpty() ? 0 : rows.popInt();
+                    return offsetOf(row);
+                }
+
+                private void expand(int group) throws WouldBlockException {
+                    for (int at = group; at != in.olderGroup[group - 1] && isWanted(at); at = step(in.older, at)) {
+                        if (hasName(at, name)) {
+                            rows.addInt(at);
+                        }
+                    }
+                }
+
+                private boolean isWanted(int at) {
+                    return offsetOf(at) >= fromOffset;
                 }
             };
         }
