@@ -85,8 +85,9 @@ final class JsonCodec implements Codec {
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
         compiled().validate(JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
-        byte[] payload =
-                Json.escapeUnpairedSurrogates(compact(json, new StringWriter())).getBytes(StandardCharsets.UTF_8);
+        String compact = isCompact(json) ? json : compact(json, new StringWriter());
+        byte[] payload = (JsonTrees.isLatin1(compact) ? compact : Json.escapeUnpairedSurrogates(compact))
+                .getBytes(StandardCharsets.UTF_8);
         SchemaLimits.checkEncodedSize(payload.length);
         return payload;
     }
@@ -96,19 +97,32 @@ final class JsonCodec implements Codec {
         return compact(StrictUtf8.decode(data.payloadBytes(), "the payload"), new BoundedText(data));
     }
 
+    /** Returns true only if valid JSON is its own compact form, as most payloads are. */
+    private static boolean isCompact(String json) {
+        for (int at = 0; at < json.length(); at++) {
+            char next = json.charAt(at);
+            at = next == '"' ? json.indexOf('"', at + 1) : at;
+            if (next <= ' ' || at < 0) {
+                return false;
+            }
+        }
+        return json.indexOf('\\') < 0;
+    }
+
     /** Copies one JSON value to a writer that collects it, and returns the copy. Keeps every digit of the numbers. */
     static String compact(String json, Writer text) throws IOException {
+        boolean unchanged = isCompact(json);
         try (JsonParser in = FACTORY.createParser(json);
-                JsonGenerator out = FACTORY.createGenerator(text)) {
+                JsonGenerator out = unchanged ? null : FACTORY.createGenerator(text)) {
             do {
                 JsonToken token = in.nextToken();
                 if (token == null) {
                     throw new SchemaException("the payload is empty");
                 } else if (in.getParsingContext().getNestingDepth() > SchemaLimits.MAX_DEPTH) {
                     throw SchemaException.tooDeep();
-                } else if (token.isNumeric()) {
+                } else if (!unchanged && token.isNumeric()) {
                     out.writeNumber(in.getText());
-                } else {
+                } else if (!unchanged) {
                     out.copyCurrentEvent(in);
                 }
             } while (!in.getParsingContext().inRoot());
@@ -118,6 +132,6 @@ final class JsonCodec implements Codec {
         } catch (JsonProcessingException e) {
             throw new SchemaException("the payload is not valid JSON", e);
         }
-        return text.toString();
+        return (unchanged ? text.append(json) : text).toString();
     }
 }

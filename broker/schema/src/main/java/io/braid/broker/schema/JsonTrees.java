@@ -100,7 +100,7 @@ final class JsonTrees {
     }
 
     /** Uses only intrinsics, which are many times as fast as a loop until C2 has compiled it. */
-    private static boolean isLatin1(String text) {
+    static boolean isLatin1(String text) {
         return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1).equals(text);
     }
 
