@@ -18,7 +18,7 @@ if [ ! -d "$release" ]; then
   trap 'rm -rf "$work"' EXIT
   git -C "$root" archive "$commit" | tar -x -C "$work"
   # shellcheck disable=SC2086  # MVN is a list of words
-  (cd "$work" && ${MVN:-mvn -B -ntp} -q -Dquick -Dmaven.test.skip=true -pl command-line -am package) >&2 ||
+  (cd "$work" && ${MVN:-mvn -B -ntp} -q -Dquick -Dbraid.warnings=-nowarn -Dmaven.test.skip=true -pl command-line -am package) >&2 ||
     die "cannot build $previous"
   mkdir -p "$release.part"
   cp -R "$work/bin" "$work/broker/target/dist/lib" "$release.part"

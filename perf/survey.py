@@ -26,7 +26,7 @@ RECORDS_PER_REQUEST = 500
 CONSOLE_PAGES = {
     "overview": ["/overview", "/history", "/brokers", "/shards"],
     "topics": ["/topics", "/topics?contains=99", "/topics?prefix=listed.&limit=1000"],
-    "groups": ["/groups?lag=true", "/groups?contains=99"],
+    "groups": ["/groups?lag=true&gaps=true&recent=true", "/groups?contains=99"],
 }
 FIRST_SECONDS, FIRST_SPANS = 10, 4
 IDLE_SECONDS = 45, 15  # The wait after the start, and the measurement.
