@@ -130,7 +130,7 @@ final class JsonCodec implements Codec {
                 throw new SchemaException("the payload has more than one JSON value");
             }
         } catch (JsonProcessingException e) {
-            throw new SchemaException("the payload is not valid JSON", e);
+            throw JsonTrees.invalid("the payload", e);
         }
         return (unchanged ? text.append(json) : text).toString();
     }

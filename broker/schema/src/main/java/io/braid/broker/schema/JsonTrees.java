@@ -121,23 +121,28 @@ final class JsonTrees {
                 throw new SchemaException(source + " has more than one JSON value");
             }
             return tree;
-        } catch (StreamConstraintsException e) {
-            throw new SchemaException(
-                    source + " is too large: " + e.getOriginalMessage().replaceAll(", from `.*`", ""), e);
         } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation() == null ? JsonLocation.NA : e.getLocation();
-            // Cuts the parts of the message that name Jackson's settings.
-            String reason = e.getOriginalMessage().split(" for `|: enable `| \\((start marker|for |not recog)", 2)[0];
-            throw new SchemaException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s is not valid JSON at line %d, column %d: %s",
-                            source,
-                            at.getLineNr(),
-                            at.getColumnNr(),
-                            reason),
-                    e);
+            throw invalid(source, e);
         }
+    }
+
+    static SchemaException invalid(String source, JsonProcessingException cause) {
+        if (cause instanceof StreamConstraintsException) {
+            return new SchemaException(
+                    source + " is too large: " + cause.getOriginalMessage().replaceAll(", from `.*`", ""), cause);
+        }
+        JsonLocation at = cause.getLocation() == null ? JsonLocation.NA : cause.getLocation();
+        // Cuts the parts of the message that name Jackson's settings.
+        String reason = cause.getOriginalMessage().split(" for `|: enable `| \\((start marker|for |not recog)", 2)[0];
+        return new SchemaException(
+                String.format(
+                        Locale.ROOT,
+                        "%s is not valid JSON at line %d, column %d: %s",
+                        source,
+                        at.getLineNr(),
+                        at.getColumnNr(),
+                        reason),
+                cause);
     }
 
     /** Returns a copy in which the keys of all objects are sorted. Keys that compare as equal keep their order. */

@@ -30,7 +30,7 @@ public record SchemaEncoder(int id, ParsedSchema schema, Optional<String> messag
         try {
             return schema.encode(text, message);
         } catch (SchemaException asJson) {
-            if (Stream.of("{", "[", "\"").anyMatch(text.stripLeading()::startsWith)) {
+            if (Stream.of("{", "[", "\"").anyMatch(text.stripLeading()::startsWith) || acceptsArrays()) {
                 throw asJson;
             }
             try {
@@ -39,6 +39,15 @@ public record SchemaEncoder(int id, ParsedSchema schema, Optional<String> messag
                 asJson.addSuppressed(asString);
                 throw asJson;
             }
+        }
+    }
+
+    /** A JSON Schema without a {@code type} accepts strings too, but a line that is not JSON is then a mistake. */
+    private boolean acceptsArrays() {
+        try {
+            return schema.format() == SchemaFormat.JSON && schema.encode("[]", message).length > 0;
+        } catch (SchemaException e) {
+            return false;
         }
     }
 }

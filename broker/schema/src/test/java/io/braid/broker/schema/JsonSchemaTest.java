@@ -53,6 +53,16 @@ class JsonSchemaTest {
         return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining(","));
     }
 
+    @ParameterizedTest
+    @CsvSource({"tea", "''"})
+    void onlyASchemaForStringsAcceptsTextWithoutQuotes(String text) throws IOException {
+        SchemaEncoder strings = new SchemaEncoder(1, parse("{'type':'string'}"), Optional.empty());
+        SchemaEncoder untyped = new SchemaEncoder(1, parse("{'required':['a']}"), Optional.empty());
+
+        assertThat(strings.encode(text.getBytes(UTF_8))).asString(UTF_8).endsWith('"' + text + '"');
+        assertThatThrownBy(() -> untyped.encode(text.getBytes(UTF_8))).isInstanceOf(SchemaException.class);
+    }
+
     @Test
     void textAndPayloadsAreCompactedWithoutLosingDigits() throws IOException {
         ParsedSchema schema = parse("{ 'type': 'number', 'maximum': 1.10 }");

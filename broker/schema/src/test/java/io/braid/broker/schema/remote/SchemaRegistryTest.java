@@ -284,7 +284,9 @@ class SchemaRegistryTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { 'a' : [0.10000000000000000000001, null] } | {'a':[0.10000000000000000000001,null]}
             'text'  | 'text'
-            {'a':   | !the payload is not valid JSON
+            {'a':   | !the payload is not valid JSON at line 1, column 6: Unexpected end-of-input within/between Object entries
+            {'a b':[1.0,'c d']} | {'a b':[1.0,'c d']}
+            [1][2]  | !the payload has more than one JSON value
             1 2     | !the payload has more than one JSON value
             """)
     void jsonIsCompactedWithoutLosingDigits(String json, String expected) throws IOException {
