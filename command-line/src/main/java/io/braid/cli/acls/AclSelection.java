@@ -1,15 +1,18 @@
 package io.braid.cli.acls;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,6 +20,8 @@ import picocli.CommandLine.Parameters;
 
 /** The options that filter ACLs. An ACL must match all of them. */
 final class AclSelection {
+    /** A broker scans all ACLs for each filter, so a search for more resources requests all of them at once. */
+    private static final int MAX_SEARCHED_RESOURCES = 16;
 
     @Parameters(
             arity = "0..1",
@@ -35,9 +40,24 @@ final class AclSelection {
 
     /** Returns one filter for each combination of selected resource and operation. */
     List<AclBindingFilter> filters() {
+        return filters(resources.patterns());
+    }
+
+    /** Returns a few filters that match at least the selected ACLs. Test their results with {@link #ofResources}. */
+    List<AclBindingFilter> searches() {
+        List<ResourcePattern> selected = resources.patterns();
+        return filters(selected.size() > MAX_SEARCHED_RESOURCES ? List.of() : selected);
+    }
+
+    Predicate<AclBinding> ofResources() {
+        Set<ResourcePattern> selected = new HashSet<>(resources.patterns());
+        return acl -> selected.isEmpty() || selected.contains(acl.pattern());
+    }
+
+    private List<AclBindingFilter> filters(List<ResourcePattern> selected) {
         String principalName = principal == null ? null : AclOperations.principal(principal);
         List<ResourcePatternFilter> patterns = new ArrayList<>();
-        resources.patterns().forEach(pattern -> patterns.add(pattern.toFilter()));
+        selected.forEach(pattern -> patterns.add(pattern.toFilter()));
         if (patterns.isEmpty()) {
             patterns.add(ResourcePatternFilter.ANY);
         }
@@ -60,9 +80,10 @@ final class AclSelection {
     /** Returns the matching ACLs. */
     Set<AclBinding> find(Admin admin) throws InterruptedException, ExecutionException {
         Set<AclBinding> found = new LinkedHashSet<>();
-        for (AclBindingFilter filter : filters()) {
+        for (AclBindingFilter filter : searches()) {
             found.addAll(admin.describeAcls(filter).values().get());
         }
+        found.removeIf(ofResources().negate());
         return found;
     }
 

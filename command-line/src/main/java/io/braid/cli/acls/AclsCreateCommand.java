@@ -1,7 +1,9 @@
 package io.braid.cli.acls;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
+import io.braid.controller.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -51,7 +53,9 @@ final class AclsCreateCommand extends ClientCommand {
                             + " --transactional-id or --cluster");
         }
         Admin admin = connect();
-        admin.createAcls(acls).all().get();
-        AclLines.print(this, acls);
+        for (List<AclBinding> some : Chunks.of(acls, Limits.MAX_ACLS_PER_REQUEST)) {
+            admin.createAcls(some).all().get();
+            AclLines.print(this, some);
+        }
     }
 }

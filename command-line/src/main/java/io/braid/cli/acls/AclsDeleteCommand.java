@@ -1,13 +1,16 @@
 package io.braid.cli.acls;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.DryRun;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -33,8 +36,9 @@ final class AclsDeleteCommand extends ClientCommand {
             console.error("dry run: would delete " + found.size() + (found.size() == 1 ? " ACL" : " ACLs"));
             return;
         }
-        Set<AclBinding> deleted =
-                new LinkedHashSet<>(admin.deleteAcls(selection.filters()).all().get());
-        AclLines.print(this, deleted);
+        for (List<AclBindingFilter> some : Chunks.of(selection.filters(), Chunks.NAMES)) {
+            AclLines.print(
+                    this, new LinkedHashSet<>(admin.deleteAcls(some).all().get()));
+        }
     }
 }

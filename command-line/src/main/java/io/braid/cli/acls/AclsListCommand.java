@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -40,14 +41,19 @@ final class AclsListCommand extends ClientCommand {
     private void print(PageClient pages) {
         Listings listings = new Listings(pages.anyBroker("a page"));
         List<Function<String, Page<AclBinding>>> filters = new ArrayList<>();
-        for (AclBindingFilter filter : selection.filters()) {
+        for (AclBindingFilter filter : selection.searches()) {
             ApiMessage request = new DescribeAclsRequest.Builder(filter)
                     .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
                     .data();
             filters.add(
                     after -> KafkaFutures.await(listings.page(PageApis.ACLS, after, request, AclsListCommand::sorted)));
         }
-        MergedPages.forEach(filters, AclLines.ORDER, this::printAcl);
+        Predicate<AclBinding> selected = selection.ofResources();
+        MergedPages.forEach(filters, AclLines.ORDER, acl -> {
+            if (selected.test(acl)) {
+                printAcl(acl);
+            }
+        });
     }
 
     private static List<AclBinding> sorted(ApiMessage page) {

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -80,16 +81,15 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
         }
     }
 
-    /** Deletes the selected offsets as the pages of the group arrive, with one topic per request. */
+    /** Deletes the selected offsets as the pages of the group arrive. */
     private final class Deletion implements GroupCatalog.Visitor {
 
         private final Admin admin;
         private final PartitionSelection selection;
         private final Map<TopicPartition, Long> chunk = new LinkedHashMap<>();
         private final Set<String> found = new HashSet<>();
-        private final Set<String> rejected = new HashSet<>();
-        private String topic = "";
-        private boolean assigned;
+        private final Set<String> assigned = new HashSet<>();
+        private final Set<String> reported = new HashSet<>();
 
         Deletion(Admin admin, PartitionSelection selection) {
             this.admin = admin;
@@ -98,53 +98,52 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
 
         @Override
         public void onPartition(GroupPartition partition) {
-            if (!partition.name().topic().equals(topic)) {
-                flush();
-                topic = partition.name().topic();
-                assigned = false;
+            if (partition.member().isPresent()) {
+                assigned.add(partition.name().topic());
             }
-            assigned |= partition.member().isPresent();
             if (partition.committed().isPresent() && selection.contains(partition.name())) {
-                found.add(topic);
+                found.add(partition.name().topic());
                 chunk.put(partition.name(), partition.committed().get());
             }
             if (chunk.size() == Chunks.PARTITIONS) {
-                flush();
+                onEnd();
             }
         }
 
         @Override
         public void onEnd() {
-            flush();
-        }
-
-        private void flush() {
-            if (!chunk.isEmpty() && !rejected.contains(topic)) {
+            Consumer<TopicPartition> check = delete();
+            chunk.forEach((partition, offset) -> {
                 try {
-                    delete();
-                    chunk.forEach(this::print);
+                    check.accept(partition);
+                    print(partition, offset);
                 } catch (GroupSubscribedToTopicException e) {
-                    reject("group " + group + " has members that subscribe to topic " + topic
+                    reject("group " + group + " has members that subscribe to topic " + partition.topic()
                             + "; stop them, or remove the topic from their subscription");
                 } catch (ApiException e) {
                     reject(Failure.ofGroup(group, e));
                 }
-            }
+            });
             chunk.clear();
         }
 
-        private void delete() {
-            if (!dryRun.isSet()) {
-                KafkaFutures.await(admin.deleteConsumerGroupOffsets(group, new HashSet<>(chunk.keySet()))
-                        .all());
-            } else if (assigned) {
-                throw Errors.GROUP_SUBSCRIBED_TO_TOPIC.exception();
+        /** Starts to delete the chunk. Returns a check that throws a partition's error. */
+        private Consumer<TopicPartition> delete() {
+            if (dryRun.isSet() || chunk.isEmpty()) {
+                return partition -> {
+                    if (assigned.contains(partition.topic())) {
+                        throw Errors.GROUP_SUBSCRIBED_TO_TOPIC.exception();
+                    }
+                };
             }
+            var result = admin.deleteConsumerGroupOffsets(group, new HashSet<>(chunk.keySet()));
+            return partition -> KafkaFutures.await(result.partitionResult(partition));
         }
 
         private void reject(String message) {
-            rejected.add(topic);
-            fail(message);
+            if (reported.add(message)) {
+                fail(message);
+            }
         }
 
         private void print(TopicPartition partition, long offset) {
@@ -153,10 +152,10 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
                     "delete",
                     "deleted",
                     Fields.of("group", group)
-                            .with("topic", topic)
+                            .with("topic", partition.topic())
                             .with("partition", partition.partition())
                             .with("before", offset),
-                    topic + " partition=" + partition.partition() + " committed=" + offset);
+                    partition.topic() + " partition=" + partition.partition() + " committed=" + offset);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.cli.queues;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Confirmation;
@@ -12,7 +13,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import picocli.CommandLine.Command;
@@ -56,22 +59,40 @@ final class QueuesDeleteCommand extends ClientCommand {
                             + ", so workers will replay or skip records according to share.auto.offset.reset");
         }
         try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
-            for (String group : groups) {
-                Fields fields = Fields.of("group", group).with("topic", topic.orElse(null));
-                String subject = group + topic.map(name -> " topic=" + name).orElse("");
-                try {
-                    check(catalog, group);
-                    delete(admin, group);
-                    printChange(dryRun, "delete", "deleted", fields, subject);
-                } catch (ApiException e) {
-                    if (ifExists && e instanceof GroupIdNotFoundException) {
-                        printOutcome("missing", fields, subject);
-                    } else {
-                        fail(Failure.ofGroup(group, e));
+            for (List<String> some : Chunks.of(List.copyOf(groups), Chunks.NAMES)) {
+                List<String> checked = some.stream()
+                        .filter(group -> succeeds(group, () -> check(catalog, group)))
+                        .toList();
+                Function<String, KafkaFuture<Void>> results = delete(admin, checked);
+                for (String group : checked) {
+                    if (succeeds(group, () -> KafkaFutures.await(results.apply(group)))) {
+                        printChange(dryRun, "delete", "deleted", fields(group), subject(group));
                     }
                 }
             }
         }
+    }
+
+    private boolean succeeds(String group, Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (ApiException e) {
+            if (ifExists && e instanceof GroupIdNotFoundException) {
+                printOutcome("missing", fields(group), subject(group));
+            } else {
+                fail(Failure.ofGroup(group, e));
+            }
+            return false;
+        }
+    }
+
+    private Fields fields(String group) {
+        return Fields.of("group", group).with("topic", topic.orElse(null));
+    }
+
+    private String subject(String group) {
+        return group + topic.map(name -> " topic=" + name).orElse("");
     }
 
     /** Checks the type here, because DeleteGroups deletes a group of any type. */
@@ -87,13 +108,13 @@ final class QueuesDeleteCommand extends ClientCommand {
         }
     }
 
-    private void delete(Admin admin, String group) {
-        if (!dryRun.isSet()) {
-            KafkaFutures.await(
-                    topic.isPresent()
-                            ? admin.deleteShareGroupOffsets(group, Set.of(topic.get()))
-                                    .all()
-                            : admin.deleteShareGroups(List.of(group)).all());
+    private Function<String, KafkaFuture<Void>> delete(Admin admin, List<String> checked) {
+        if (dryRun.isSet()) {
+            return group -> KafkaFuture.completedFuture(null);
         }
+        return topic.isPresent()
+                ? group -> admin.deleteShareGroupOffsets(group, Set.of(topic.get()))
+                        .all()
+                : admin.deleteShareGroups(checked).deletedGroups()::get;
     }
 }

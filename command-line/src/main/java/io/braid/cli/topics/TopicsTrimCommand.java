@@ -41,6 +41,9 @@ final class TopicsTrimCommand extends ClientCommand {
     /** The limit for error lines, because one cause can affect every partition. */
     private static final int MAX_ERRORS = 20;
 
+    /** After this many topics, an empty one is no longer worth a request for its permissions and policy. */
+    private static final int MAX_CHECKED_EMPTY = 100;
+
     /** The mutually exclusive ways to specify the first record to keep. */
     static final class Target {
         @Option(
@@ -134,11 +137,12 @@ final class TopicsTrimCommand extends ClientCommand {
 
     private Plan plan(List<TopicPartition> chunk, Map<TopicPartition, Long> ends) {
         List<TopicPartition> existing = chunk.stream().filter(ends::containsKey).toList();
-        if (existing.isEmpty() || !isAllowed(existing.get(0))) {
-            return new Plan(Map.of(), Map.of());
-        }
         List<TopicPartition> written =
                 existing.stream().filter(one -> ends.get(one) > 0).toList();
+        boolean skips = written.isEmpty() && allowed.size() >= MAX_CHECKED_EMPTY;
+        if (existing.isEmpty() || skips || !isAllowed(existing.get(0))) {
+            return new Plan(Map.of(), Map.of());
+        }
         Map<TopicPartition, Long> starts = new HashMap<>(logs.of(written, OffsetLookup.EARLIEST, this::onFailure));
         Map<TopicPartition, Long> timed = target.timeMs
                 .map(ms -> logs.of(written, ms, (partition, failure) -> {

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.cli.console.ExitCode;
+import io.braid.controller.Limits;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,5 +67,26 @@ class AclsCommandTest {
             assertThat(run(node, "acls", "list").out()).isEmpty();
             assertThat(List.of(run(node, "topics", "list").out().split("\n"))).containsExactly("open", "shop.orders");
         }
+    }
+
+    @Test
+    void commandsAcceptMoreResourcesThanOneRequest() throws Exception {
+        int count = Limits.MAX_ACLS_PER_REQUEST + 2;
+        try (TestNode node = TestNode.start(data, ACCESS)) {
+            assertThat(linesFor(node, count, "acls", "create", "u", "--allow", "read"))
+                    .isEqualTo(count);
+            assertThat(linesFor(node, count - 1, "acls", "list", "u")).isEqualTo(count - 1);
+            assertThat(linesFor(node, 100, "acls", "delete", "u", "--dry-run")).isEqualTo(100);
+            assertThat(linesFor(node, count - 1, "acls", "delete", "u")).isEqualTo(count - 1);
+            assertThat(run(node, "acls", "list").out()).isEqualTo("User:u allow read topic t" + (count - 1) + "\n");
+        }
+    }
+
+    private static long linesFor(TestNode node, int topics, String... command) {
+        Stream<String> names = IntStream.range(0, topics).mapToObj(number -> "--topic=t" + number);
+        return run(node, Stream.concat(Stream.of(command), names).toArray(String[]::new))
+                .out()
+                .lines()
+                .count();
     }
 }
