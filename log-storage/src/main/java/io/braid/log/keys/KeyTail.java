@@ -323,7 +323,7 @@ final class KeyTail {
                     return offsetOf(row);
                 }
 
-                /** Returns the oldest group that reaches the end offset, or else the newest. */
+                // Returns the oldest group that reaches the end offset, or else the newest.
                 private int start() throws WouldBlockException {
                     int first = group(newest, tag);
                     for (int at = first; offsetOf(at) >= endOffset; at = group(step(in.olderGroup, at), tag)) {
@@ -336,7 +336,7 @@ final class KeyTail {
 
         Candidates ascending(byte[] name, long tag, long fromOffset) {
             return new Walk() {
-                /** Newest first. Only the last group is expanded into {@link #rows}. */
+                // Newest first. Only the last group is expanded into the rows.
                 private IntArrayList groups;
 
                 private IntArrayList rows;
