@@ -4,7 +4,7 @@
 
   <groupId>io.braid</groupId>
   <artifactId>braid</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Braid</name>
   <description>A Kafka-compatible event-streaming broker for millions of partitions</description>
@@ -33,7 +33,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
     <agrona.version>2.7.2</agrona.version>
     <zstd.version>1.6.0-3</zstd.version>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>braid-controller-quorum</artifactId>
   <name>Braid :: controller-quorum</name>

@@ -15,12 +15,12 @@
     <dependency>
       <groupId>io.braid</groupId>
       <artifactId>braid-client-producer</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>io.braid</groupId>
       <artifactId>braid-client-consumer</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
   </dependencies>
 

@@ -15,13 +15,13 @@
     <dependency>
       <groupId>io.braid</groupId>
       <artifactId>braid-junit</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.braid</groupId>
       <artifactId>braid-testcontainers</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
