@@ -49,7 +49,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /** The routes that read and write records. Thread-safe. */
 public final class RecordRoutes {
@@ -240,10 +239,10 @@ public final class RecordRoutes {
             Call call, RecordWriting.Origin origin, TopicImage topic, List<NewRecord> records, boolean created) {
         Preconditions conditions = call.preconditions();
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        if (records.size() > 1) {
-            checkSizes(topic, records);
-        }
         RecordWriting writing = RecordWriting.of(origin, topic, tag, records);
+        if (records.size() > 1) {
+            writing.fitBatchesTo(settings.of(cluster.image(), topic).maxMessageBytes());
+        }
         if (ConditionalWrite.alwaysHolds(conditions, created)) {
             return writing.write();
         }
@@ -255,20 +254,6 @@ public final class RecordRoutes {
                 : CompletableFuture.completedFuture(-1L);
         return writing.unlessStored(
                 copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, ends, writing).write(created)));
-    }
-
-    /** Rejects a request with an oversized record, because the leaders would still store its other batches. */
-    private void checkSizes(TopicImage topic, List<NewRecord> records) {
-        int maxBytes = settings.of(cluster.image(), topic).maxMessageBytes();
-        for (int i = 0; i < records.size(); i++) {
-            int bytes = DefaultRecordBatch.sizeInBytes(List.of(records.get(i).record()));
-            if (bytes > maxBytes) {
-                throw HttpError.of(
-                        Errors.MESSAGE_TOO_LARGE,
-                        "record " + i + " of the request needs " + bytes + " bytes, which exceeds max.message.bytes="
-                                + maxBytes + " of " + topic.name() + "; remove the record or raise that limit");
-            }
-        }
     }
 
     /** Auto-creates the topic under the same conditions as for a Kafka producer. */

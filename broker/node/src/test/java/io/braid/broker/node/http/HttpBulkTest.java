@@ -312,6 +312,17 @@ class HttpBulkTest {
     }
 
     @Test
+    void requestIsSplitIntoBatchesThatTheTopicAccepts() throws Exception {
+        json(http.post("/v1/topics", "{'name': 'small', 'partitions': 2, 'settings': {'max.message.bytes': 1000}}"));
+        String lines = "{\"partition\": 0, \"value\": \"a\"}\n"
+                + ("{\"partition\": 1, \"value\": \"" + "x".repeat(100) + "\"}\n").repeat(30);
+
+        json(post(http, path("small"), lines.getBytes(UTF_8), "content-type", LINES));
+
+        assertThat(json(http.get(path("small"))).get("records")).hasSize(31);
+    }
+
+    @Test
     void linesAsEditorsSaveThemGiveTheSameRecordsAsAnArray() throws Exception {
         String now = Long.toString(System.currentTimeMillis());
         List<String> lines = Stream.of(

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
@@ -43,9 +44,6 @@ import org.apache.kafka.common.utils.Utils;
  * time.
  */
 public final class RecordWriting implements KeyAppend.Writing {
-
-    /** Half of the default batch size limit. */
-    private static final int MAX_BATCH_BYTES = 512 << 10;
 
     /** The response for more records is built on an HTTP thread. */
     private static final int MAX_RECORDS_ON_LOOP = 256;
@@ -57,6 +55,9 @@ public final class RecordWriting implements KeyAppend.Writing {
     private Optional<Position> expectedEnd = Optional.empty();
     private Optional<Position> actualEnd = Optional.empty();
     private int leaderEpoch = Position.NO_EPOCH;
+    /** At most half of the default and of the topic's batch size limit, because the sizes of records are estimates. */
+    private int maxChunkBytes = 512 << 10;
+
     private Optional<KeyVersion> expectedVersion = Optional.empty();
     /** Whether the key was required to be absent, although deleted records may have had it. */
     private boolean mayHaveExisted;
@@ -120,6 +121,21 @@ public final class RecordWriting implements KeyAppend.Writing {
             writing.records.add(new Written(record.partitionIn(placement, withoutKey), record));
         }
         return writing;
+    }
+
+    /** Splits the write into batches that the topic accepts. Rejects an oversized record, because the leaders would still store the others. */
+    public void fitBatchesTo(int maxMessageBytes) {
+        maxChunkBytes = Math.min(maxChunkBytes, maxMessageBytes / 2);
+        for (int i = 0; i < records.size(); i++) {
+            int bytes =
+                    DefaultRecordBatch.sizeInBytes(List.of(records.get(i).given.record()));
+            if (bytes > maxMessageBytes) {
+                throw HttpError.of(
+                        Errors.MESSAGE_TOO_LARGE,
+                        "record " + i + " of the request needs " + bytes + " bytes, which exceeds max.message.bytes="
+                                + maxMessageBytes + " of " + topic.name() + "; remove the record or raise that limit");
+            }
+        }
     }
 
     /** Returns a write of the same records that requires an end offset, and a leader epoch if the position has one. */
@@ -210,7 +226,7 @@ public final class RecordWriting implements KeyAppend.Writing {
         while (end < records.size()) {
             Written next = records.get(end);
             boolean atomic = origin.producer().isPresent() || expectedEnd.isPresent() || tag == null;
-            if (end > first && !atomic && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
+            if (end > first && !atomic && bytes + next.given.sizeBytes() > maxChunkBytes) {
                 break;
             }
             bytes += next.given.sizeBytes();
