@@ -45,8 +45,8 @@ public record RetentionCheck(
     }
 
     public static String describeLoss(long records, boolean atLeast) {
-        return "Retention, compaction or a deletion removed " + (atLeast ? "at least " : "") + records
-                + " of the queue's unfinished records. Raise the retention or add workers.";
+        return "Retention, compaction, a deletion or an erasure removed " + (atLeast ? "at least " : "") + records
+                + " of the queue's unfinished records. If you did not intend that, raise the retention or add workers.";
     }
 
     /** The due time of a record at or shortly before an offset. */
