@@ -2,7 +2,7 @@ package io.braid.log.retention;
 
 import org.apache.kafka.common.Uuid;
 
-/** The records of one log that readers still need, and that {@code retention.ms} must not delete yet. Immutable. */
+/** The records of one log that readers still need, and that {@code retention.ms} must not delete yet. Thread-safe. */
 public interface RetentionHolds {
     /** The offset of a hold that includes no record. */
     long NOTHING = Long.MAX_VALUE;

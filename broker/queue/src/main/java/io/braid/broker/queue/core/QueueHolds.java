@@ -6,17 +6,21 @@ import io.braid.image.TopicImage;
 import io.braid.log.retention.RetentionHolds;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntToLongFunction;
 import org.agrona.collections.Long2LongHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A copy of the first offsets that the queues of one shard still need. Filled on the shard thread, and immutable afterward.
- * Workers only raise these offsets, so an outdated copy holds more records than necessary.
+ * The first offsets that the queues of one shard still need. Filled on the shard thread, and thread-safe afterward.
+ * Workers only raise these offsets, so an outdated one holds more records than necessary.
  */
 final class QueueHolds implements RetentionHolds {
     /** One group's positions in one topic. */
     private static final class Positions {
         final Long2LongHashMap byStoredAs = new Long2LongHashMap(NOTHING);
+
+        /** The cursors of the partitions without an entry above. */
+        IntToLongFunction packed = storedAs -> WideTopic.UNKNOWN;
 
         /** The first partition that starts at offset 0 unless it has a position. */
         int firstUnread = Integer.MAX_VALUE;
@@ -39,8 +43,9 @@ final class QueueHolds implements RetentionHolds {
                         () -> of(id.group(), id.topicId()).byStoredAs.put(id.partition(), offset));
     }
 
-    void putAll(String group, Uuid topicId, Long2LongHashMap cursors) {
-        of(group, topicId).byStoredAs.putAll(cursors);
+    /** Adds a thread-safe view of a wide topic's cursors. A copy for each check would multiply their memory. */
+    void addPacked(String group, Uuid topicId, IntToLongFunction cursors) {
+        of(group, topicId).packed = cursors;
     }
 
     /** Holds all records of the partitions from {@code first} on that have no position. */
@@ -58,8 +63,11 @@ final class QueueHolds implements RetentionHolds {
         long first = NOTHING;
         for (Positions positions : byTopic.getOrDefault(topicId, Map.of()).values()) {
             long offset = positions.byStoredAs.get(storedAs);
-            first = Math.min(
-                    first, offset == NOTHING && partitionOf(topicId, storedAs) >= positions.firstUnread ? 0 : offset);
+            offset = offset == NOTHING ? positions.packed.applyAsLong(storedAs) : offset;
+            if (offset == WideTopic.UNKNOWN) {
+                offset = partitionOf(topicId, storedAs) >= positions.firstUnread ? 0 : NOTHING;
+            }
+            first = Math.min(first, offset);
         }
         return first;
     }

@@ -99,10 +99,15 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
 
     /** Adds the positions of the partitions without a queue. Until the start is translated, any record may follow it. */
     void addTo(QueueHolds holds) {
-        holds.putAll(id.group(), id.topicId(), cursors);
-        if (started || startLsn != UNKNOWN) {
+        holds.addPacked(id.group(), id.topicId(), this::cursorForRetention);
+        if (startLsn != UNKNOWN) {
             core.image().topic(id.topicId()).ifPresent(topic -> holds.addUnread(id.group(), topic, 0));
         }
+    }
+
+    /** Runs on a background thread, and excludes {@link #apply}. */
+    private synchronized long cursorForRetention(int partition) {
+        return cursor(partition);
     }
 
     /** Returns a message for the operator, or "". */
@@ -364,7 +369,7 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
         emit(rows, core::write);
     }
 
-    private void apply(Row row) {
+    private synchronized void apply(Row row) {
         if (row.key() == Owner.ROW_KEY) {
             chargeFor(0);
             owner = new Owner(row.field(0));

@@ -27,6 +27,7 @@ import io.braid.image.TopicImage;
 import io.braid.image.config.Configs;
 import io.braid.image.placement.Placement;
 import io.braid.image.placement.Placements;
+import io.braid.log.retention.RetentionHolds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -144,6 +145,26 @@ class WideTopicTest {
         call(c -> c.delete("shop", Set.of()));
         failOver();
         assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void retentionReadsTheCursorsWithoutCopyingThem() {
+        produce(5, 2, 0);
+        Session shop = new Session("shop", PARTITIONS);
+        shop.drain();
+        produce(5, 1, 0);
+        shop.drain();
+        advance(60_000);
+        RetentionHolds holds = call(c -> c.holds(Map.of()));
+        assertThat(holds.offset(TOPIC, 5)).isEqualTo(3);
+        assertThat(holds.offset(TOPIC, 9)).isZero();
+
+        produce(9, 1, 0);
+        shop.drain();
+        advance(60_000);
+
+        assertThat(holds.offset(TOPIC, 9)).isEqualTo(1);
+        assertThat(holds.offset(new Uuid(8, 8), 9)).isEqualTo(RetentionHolds.NOTHING);
     }
 
     @Test
