@@ -63,6 +63,7 @@ final class GreedyUser implements AutoCloseable {
     private final FuzzedNode node;
     private final Uuid wideId;
     private final List<Closeable> held = new ArrayList<>();
+    private final List<Socket> uploads = new ArrayList<>();
     private final KafkaConnection connection;
     private final InitProducerIdResponseData producer;
     private int names;
@@ -195,22 +196,34 @@ final class GreedyUser implements AutoCloseable {
                 Errors.THROTTLING_QUOTA_EXCEEDED);
     }
 
-    /** Sends all but the last byte of an HTTP body. */
+    /** Sends all but the last byte of an HTTP body. The node charges a body as it arrives, so it can reject an earlier one late. */
     boolean addUpload(int count) throws IOException {
         Socket socket = FuzzedNode.connect(node.httpPort());
         held.add(socket);
+        uploads.add(socket);
         byte[] body = " ".repeat(400 * count).getBytes(UTF_8);
         String login = Base64.getEncoder().encodeToString((USER.login() + ":" + User.PASSWORD).getBytes(UTF_8));
         String head = "POST /v1/topics/" + WIDE + "/records HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic "
                 + login + "\r\nContent-Type: application/json\r\nExpect: 100-continue\r\nContent-Length: "
                 + (body.length + 1);
         socket.getOutputStream().write((head + "\r\n\r\n").getBytes(UTF_8));
-        String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 100".length()), UTF_8);
-        assertThat(status).matches("HTTP/1.1 (100|429|503)");
-        if (status.endsWith("100")) {
-            socket.getOutputStream().write(body);
+        if (!isContinued(socket)) {
+            return false;
         }
-        return status.endsWith("100");
+        socket.getOutputStream().write(body);
+        for (Socket upload : uploads) {
+            if (upload.getInputStream().available() > 0) {
+                return isContinued(upload);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isContinued(Socket upload) throws IOException {
+        String interim = "HTTP/1.1 100 Continue\r\n\r\n";
+        String response = new String(upload.getInputStream().readNBytes(interim.length()), UTF_8);
+        assertThat(response).containsPattern("^HTTP/1.1 (100|429|503)");
+        return response.equals(interim);
     }
 
     /** Sends long polls and listings that exceed the budgets for requests and responses, and never reads a response. */
