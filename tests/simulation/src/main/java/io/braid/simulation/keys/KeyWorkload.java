@@ -9,6 +9,7 @@ import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyTerms;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.simulation.SeededRandom;
@@ -49,8 +50,8 @@ public final class KeyWorkload extends Actor implements Workload {
                     "a listing omits the keys above 512 bytes without saying so",
                     "keys",
                     cluster -> Probes.around(
-                            "io.braid.broker.keyread.ShardRead.isErased",
-                            call -> call.argument(byte[].class).length > 512 ? true : call.proceed())),
+                            "io.braid.log.keys.IndexLookup.keyOf",
+                            call -> KeyTerms.isLong(call.argument(byte[].class).length) ? null : call.proceed())),
             new Bug(
                     "key-append-ignores-tail",
                     "a conditional append ignores the records of its key that are not committed yet",
