@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A machine's disk and page cache, and their faults. Only one thread may run at a time, and threads may switch inside an
@@ -225,6 +226,13 @@ public final class SimDisk {
             root.forEachFile("", (name, each) -> files.add(each));
             return file.isFlipped(position) && files.contains(file) && file.byteAt(position) == corrupt;
         };
+    }
+
+    /** Returns a test for whether a file still starts with its current bytes. The test performs no simulated I/O. */
+    public BooleanSupplier keepsStart(Path path, int bytes) throws IOException {
+        SimFile file = ((SimPath) path).files().provider().file(path);
+        int[] start = IntStream.range(0, bytes).map(file::byteAt).toArray();
+        return () -> IntStream.range(0, bytes).allMatch(at -> file.byteAt(at) == start[at]);
     }
 
     long capacityBytes() {

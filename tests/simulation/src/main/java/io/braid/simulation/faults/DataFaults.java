@@ -2,6 +2,7 @@ package io.braid.simulation.faults;
 
 import io.braid.image.placement.ShardImage;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.RunWalk;
 import io.braid.log.files.LogFiles;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.log.inspect.LogInspection;
@@ -300,7 +301,10 @@ public final class DataFaults extends Actor implements Workload {
 
     private void corrupt(Machine machine, Path shard, Path file) throws IOException {
         Map<Long, InspectedEntry> unreadable = intactEntries(shard, file);
-        BooleanSupplier lasts = machine.disk.corrupt(file);
+        BooleanSupplier flipped = machine.disk.corrupt(file);
+        // A repair leaves a corrupt frame before the first entry in place, and lengthens the file's first frame past it.
+        BooleanSupplier framed = machine.disk.keepsStart(file, RunWalk.FRAME_BYTES);
+        BooleanSupplier lasts = () -> flipped.getAsBoolean() && framed.getAsBoolean();
         unreadable.keySet().removeAll(intactEntries(shard, file).keySet());
         world.log("corrupt " + file + ", LSNs "
                 + unreadable.values().stream().map(InspectedEntry::lsn).toList());
