@@ -302,7 +302,8 @@ public final class DataFaults extends Actor implements Workload {
     private void corrupt(Machine machine, Path shard, Path file) throws IOException {
         Map<Long, InspectedEntry> unreadable = intactEntries(shard, file);
         BooleanSupplier flipped = machine.disk.corrupt(file);
-        // A repair leaves a corrupt frame before the first entry in place, and lengthens the file's first frame past it.
+        // A repair leaves a corrupt frame before the first entry in place, and lengthens the file's first frame past
+        // it.
         BooleanSupplier framed = machine.disk.keepsStart(file, RunWalk.FRAME_BYTES);
         BooleanSupplier lasts = () -> flipped.getAsBoolean() && framed.getAsBoolean();
         unreadable.keySet().removeAll(intactEntries(shard, file).keySet());
