@@ -11,7 +11,7 @@ import java.util.Set;
 import org.apache.kafka.common.ElectionType;
 
 /**
- * The scenario for {@link PlantedBug#UNCLEAN}. Blocks replication from one node until it is the only in-sync replica,
+ * The scenario for {@link PlantedBug#UNCLEAN}. Blocks replication until one node is the only in-sync replica,
  * lets it accept more writes, kills it, and elects a leader that lacks those records.
  */
 record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog faults) {
@@ -21,11 +21,13 @@ record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog fault
     void run(String topic) throws InterruptedException {
         Thread.sleep(WRITING_MS);
         int victim = admin.leaders(topic).get(0);
-        faults.note("blocking replication between node " + victim + " and the other nodes");
-        for (int node = 1; node <= cluster.size(); node++) {
-            if (node != victim) {
-                cluster.links().cut(victim, node, Links.Lane.BROKER);
-                cluster.links().cut(node, victim, Links.Lane.BROKER);
+        faults.note("blocking replication between all nodes");
+        // Followers that reach each other would take the victim's shards over.
+        for (int from = 1; from <= cluster.size(); from++) {
+            for (int to = 1; to <= cluster.size(); to++) {
+                if (from != to) {
+                    cluster.links().cut(from, to, Links.Lane.BROKER);
+                }
             }
         }
         Wait.until(ALONE, 200, () -> alone(topic, victim));
