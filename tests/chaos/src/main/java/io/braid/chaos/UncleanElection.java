@@ -15,12 +15,13 @@ import org.apache.kafka.common.ElectionType;
  * lets it accept more writes, kills it, and elects a leader that lacks those records.
  */
 record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog faults) {
-    private static final Duration ALONE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long WRITING_MS = 3_000;
 
     void run(String topic) throws InterruptedException {
         Thread.sleep(WRITING_MS);
-        int victim = admin.leaders(topic).get(0);
+        List<Integer> leaders = admin.leaders(topic);
+        int victim = leaders.get(0);
         faults.note("blocking replication between all nodes");
         // Followers that reach each other would take the victim's shards over.
         for (int from = 1; from <= cluster.size(); from++) {
@@ -30,14 +31,17 @@ record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog fault
                 }
             }
         }
-        Wait.until(ALONE, 200, () -> alone(topic, victim));
+        Wait.until(TIMEOUT, 200, () -> alone(topic, victim));
         Thread.sleep(WRITING_MS);
         faults.note("kill -9 of node " + victim);
         cluster.kill(victim);
         cluster.links().healAll();
-        Thread.sleep(WRITING_MS);
         faults.note("unclean election");
-        admin.elect(ElectionType.UNCLEAN);
+        Wait.until(TIMEOUT, 500, () -> {
+            admin.elect(ElectionType.UNCLEAN); // has no effect until the controllers have fenced the victim
+            List<Integer> elected = admin.leaders(topic);
+            return elected.size() >= leaders.size() && !elected.contains(victim);
+        });
         Thread.sleep(WRITING_MS);
     }
 
