@@ -294,6 +294,36 @@ public final class DataFaults extends Actor implements Workload {
         mount.run();
     }
 
+    /** Stops a shard's replicas, with the leader last, and restarts them without the leader's directory of that shard. */
+    public void deleteLastInSyncReplica(ShardImage shard) throws Exception {
+        Machine leader = cluster.machine(shard.leader());
+        List<Machine> replicas = shard.replicas().stream().map(cluster::machine).toList();
+        for (Machine machine : replicas) {
+            if (machine != leader) {
+                machine.stop();
+            }
+        }
+        leader.stop();
+        delete(leader, firstSegment(leader, shard).getParent());
+        replicas.forEach(Machine::start);
+    }
+
+    /** Restarts all replicas of a shard without their volumes, which return after the time that an election needs. */
+    public void mountAllLate(ShardImage shard) throws Exception {
+        List<Machine> replicas = shard.replicas().stream().map(cluster::machine).toList();
+        for (Machine machine : replicas) {
+            machine.stop();
+        }
+        List<SimProcess.Task> late = new ArrayList<>();
+        for (Machine machine : replicas) {
+            late.add(unmount(machine, world.random("mount point")));
+        }
+        Thread.sleep(8_000);
+        for (SimProcess.Task mount : late) {
+            mount.run();
+        }
+    }
+
     private static Path firstSegment(Machine machine, ShardImage shard) throws IOException {
         Path log = machine.logDirectories().get(0).resolve("shards/" + shard.id());
         return DiskFaults.find(log, ".*\\.log").get(0);

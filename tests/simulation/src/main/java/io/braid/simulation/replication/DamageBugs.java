@@ -3,7 +3,6 @@ package io.braid.simulation.replication;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Bug;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The planted bugs that lose a good copy, serve corrupt bytes or leave corruption unrepaired. */
@@ -13,19 +12,6 @@ public final class DamageBugs {
     private static final String REPLICATION = "io.braid.broker.replication.";
 
     public static final List<Bug> ALL = List.of(
-            new Bug(
-                    "deleted-directory-unnoticed",
-                    "a replica whose directory was deleted stays in sync with an empty log",
-                    "none",
-                    cluster -> {
-                        Probes.skip(LOG + "SharedLog.missingEntries", Optional.empty());
-                        Probes.skip(LOG + "SharedLog.lacksCommittedEntries", false);
-                    }),
-            skipping(
-                    "election-without-unmounted-disk",
-                    "an election does not wait for a broker that has started without its volume",
-                    SHARD + "AssignedShards.lacksDirectoryOf",
-                    false),
             rare(new Bug(
                     "tail-not-copied",
                     "a shard waits for an operator if its newest log has a gap, because no replica completes another",

@@ -174,6 +174,30 @@ public final class Scenarios {
                     },
                     cluster -> Probes.skip("io.braid.simulation.faults.DataFaults.takeCorruptSegments", Map.of())),
             new Scenario(
+                    "last-in-sync-replica-loses-its-directory",
+                    1,
+                    "none",
+                    "",
+                    script -> {
+                        script.write();
+                        new DataFaults(script.cluster()).deleteLastInSyncReplica(script.shard());
+                    },
+                    cluster -> {
+                        Probes.skip("io.braid.log.SharedLog.missingEntries", Optional.empty());
+                        Probes.skip("io.braid.log.SharedLog.unreachedEntries", Optional.empty());
+                        Probes.skip("io.braid.log.SharedLog.lacksCommittedEntries", false);
+                    }),
+            new Scenario(
+                    "every-volume-is-mounted-late",
+                    1,
+                    "none",
+                    "",
+                    script -> {
+                        script.write();
+                        new DataFaults(script.cluster()).mountAllLate(script.shard());
+                    },
+                    cluster -> Probes.skip("io.braid.broker.shard.AssignedShards.lacksDirectoryOf", false)),
+            new Scenario(
                     "dead-leader",
                     1,
                     "none",
