@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Deleted shard directories, late mounts and corrupt records. They strike any replica at any time, and no operator repairs them. */
+/** Deleted shard directories, late mounts and corrupt records. They strike any replica at any time, and no operator restores the data. */
 public final class DataFaults extends Actor implements Workload {
     /** The mount of each volume that is missing. */
     private final List<SimProcess.Task> mounts = new ArrayList<>();
@@ -90,7 +90,8 @@ public final class DataFaults extends Actor implements Workload {
         for (Path shard : someShards(machine, random)) {
             delete(machine, shard);
         }
-        return machine::start;
+        // Under a running node, the deletion fails the log directory. If it holds the last member of an ISR, only a restart ends the outage.
+        return machine.disk.hasFailed() ? machine::repairDisk : machine::start;
     }
 
     private void delete(Machine machine, Path shard) throws IOException {
