@@ -86,8 +86,17 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         return me.get().joined() && !again
                 ? rejected("controller " + nodeId + " is a member of cluster " + cluster
                         + ", but its metadata directory is empty; mount its disk, or if its disk is lost, run: braid quorum replace "
-                        + nodeId)
+                        + nodeId + " --controller " + addressOf(newest))
                 : new BootstrapDecision(Kind.JOIN, me, votersWith(me.get(), newest.info()), "");
+    }
+
+    /** Returns the address of the controller that sent a response. */
+    private static String addressOf(QuorumStatusResponse response) {
+        return response.controllers().stream()
+                .filter(controller -> controller.nodeId() == response.member().nodeId())
+                .map(controller -> controller.host() + ":" + controller.controllerPort())
+                .findFirst()
+                .orElse("HOST:PORT");
     }
 
     /**

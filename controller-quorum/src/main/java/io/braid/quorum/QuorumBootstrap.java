@@ -87,6 +87,7 @@ public final class QuorumBootstrap {
         OptionalInt claimed = ControllerIdentity.read(directory, nodeId);
         if (RaftDirectory.formatted(directory)) {
             int generation = claimed.orElse(0);
+            requireCurrent(generation);
             return begin(generation, generation == 0 ? first() : List.of());
         }
         long deadlineNs = runtime.nowNs() + timeout.toNanos();
@@ -120,6 +121,27 @@ public final class QuorumBootstrap {
                                 + " cluster exists: " + problem);
             }
             Thread.sleep(RETRY_MS);
+        }
+    }
+
+    /**
+     * Rejects the log of a replaced controller, which would run without ever voting. Only the first response counts, so that
+     * a silent peer does not delay the start.
+     */
+    private void requireCurrent(int generation) throws IOException, InterruptedException {
+        CompletableFuture<ApiMessage> first = new CompletableFuture<>();
+        var unused = CompletableFuture.allOf(peers.stream()
+                        .map(peer -> peer.send(new QuorumStatusRequest(), REQUEST_TIMEOUT)
+                                .thenAccept(first::complete))
+                        .toArray(CompletableFuture[]::new))
+                .whenComplete((done, failure) -> first.complete(null));
+        boolean replaced = awaitResponse(first, QuorumStatusResponse.class, REQUEST_TIMEOUT).stream()
+                .flatMap(status -> status.controllers().stream())
+                .anyMatch(controller -> controller.nodeId() == nodeId && controller.generation() > generation);
+        if (replaced) {
+            throw new IOException(
+                    "controller " + nodeId + " was replaced, but " + directory
+                            + " still has its earlier log, which must not vote; move that directory away, and start the node again");
         }
     }
 

@@ -87,7 +87,8 @@ public final class QuorumClient implements AutoCloseable {
      */
     public AlterQuorumResponse alter(AlterQuorumRequest request) throws IOException, InterruptedException {
         long deadlineNs = runtime.nowNs() + timeout.toNanos();
-        IOException failure = new IOException("there is no active controller");
+        IOException failure = new IOException(
+                "there is no active controller; start a majority of the controllers with their own disks, or restore the cluster if those are lost");
         while (true) {
             try {
                 AlterQuorumResponse response = request(request, AlterQuorumResponse.class);

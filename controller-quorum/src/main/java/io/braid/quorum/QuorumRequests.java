@@ -72,9 +72,11 @@ final class QuorumRequests {
         if (request.change() == Change.REPLACE) {
             long silentMs = silentMs(request.nodeId());
             if (TimeUnit.NANOSECONDS.toMillis(node.runtime().nowNs() - requestedNs) - silentMs > LATE_RESPONSE_MS) {
-                return done(failed(
-                        Errors.INVALID_REQUEST,
-                        "controller " + request.nodeId() + " is running: stop it first, or remove it"));
+                return done(
+                        failed(
+                                Errors.INVALID_REQUEST,
+                                "controller " + request.nodeId()
+                                        + " is running, so it needs no replacement; check the id, or stop the node first if you are replacing its disk"));
             }
             if (silentMs < Math.max(STOPPED_MS, node.electionTimeout().toMillis())) {
                 return done(request)

@@ -147,6 +147,42 @@ class SeveralVotersTest {
     }
 
     @Test
+    void aReplacedControllerRefusesToStartWithItsOldLog() throws Exception {
+        quorum = new TestQuorum(directory, 3).startAll();
+        TestClusters.createWithOneBroker(quorum.leader().node());
+        int intact = quorum.followerId();
+        quorum.stop(intact);
+        TestQuorum.await("the controller cannot be replaced", () -> replaces(intact));
+        TestQuorum.await(
+                "a controller does not know of the replacement",
+                () -> quorum.all().stream()
+                        .allMatch(other -> other.node()
+                                .image()
+                                .controller(intact)
+                                .filter(c -> c.generation() > 0)
+                                .isPresent()));
+
+        assertThatThrownBy(() -> quorum.start(intact))
+                .hasMessageContainingAll("was replaced", "node-" + intact, "move that directory");
+
+        quorum.wipe(intact);
+        Voter replacement = quorum.start(intact).node().self();
+        TestQuorum.await(
+                "the replacement is not a voter",
+                () -> quorum.leader().node().voters().contains(replacement));
+    }
+
+    private boolean replaces(int id) {
+        try {
+            return quorum.request(AlterQuorumRequest.replace(id), AlterQuorumResponse.class)
+                            .error()
+                    == Errors.NONE;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
     void aControllerThatLostItsDiskIsReplacedAndSurvivesARestart() throws Exception {
         quorum = new TestQuorum(directory, 3).startAll();
         TestClusters.createWithOneBroker(quorum.leader().node());
@@ -163,16 +199,8 @@ class SeveralVotersTest {
         quorum.wipe(lost);
         assertThatThrownBy(() -> quorum.start(lost))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("braid quorum replace " + lost);
-        TestQuorum.await("the controller cannot be replaced", () -> {
-            try {
-                return quorum.request(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
-                                .error()
-                        == Errors.NONE;
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
-            }
-        });
+                .hasMessageContaining("braid quorum replace " + lost + " --controller 127.0.0.1:");
+        TestQuorum.await("the controller cannot be replaced", () -> replaces(lost));
         QuorumNode node = quorum.start(lost).node();
         TestQuorum.await(
                 "the replacement is not a voter",

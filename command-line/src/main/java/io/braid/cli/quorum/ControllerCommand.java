@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
 abstract class ControllerCommand extends ConsoleCommand {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final String TLS_FIX =
-            "pass the files of a node's cluster.tls.* settings as --tls-key, --tls-certificate and --tls-authority";
+            "pass the files of a node's cluster.tls.* settings as --tls-key, --tls-certificate and --tls-authority"
+                    + " (from braid secure: node.key, node.pem and cluster-authority.pem)";
 
     @Option(
             names = {"--controller", "--bootstrap-controller"},
@@ -133,9 +134,11 @@ abstract class ControllerCommand extends ConsoleCommand {
         if (clientUsesTls && tlsFailed) {
             return Failure.withFix(failure.getMessage(), TLS_FIX);
         }
-        if (failure instanceof QuorumClient.RejectedException
-                || Endpoint.probe(at, PROBE_TIMEOUT).isPresent()) {
+        if (failure instanceof QuorumClient.RejectedException) {
             return failure.getMessage();
+        }
+        if (Endpoint.probe(at, PROBE_TIMEOUT).isPresent()) {
+            return Failure.withFix(failure.getMessage(), "name a running controller with --controller");
         }
         boolean controllerUsesTls = new ListenerCheck(Optional.empty(), Optional.empty())
                 .mismatch(at.host(), at.port(), PROBE_TIMEOUT)
