@@ -28,7 +28,6 @@ prepare_machine() {
   jdk 17 > /dev/null || missing+=(openjdk-17-jdk-headless)
   # Debian installs its Kafka clients only for its own Python.
   /usr/bin/python3 -c 'import confluent_kafka, kafka' 2> /dev/null || missing+=(python3-confluent-kafka python3-kafka)
-  /usr/bin/python3 -c 'import jwt' 2> /dev/null || missing+=(python3-jwt)
 
   if [ "${#missing[@]}" -gt 0 ]; then
     if [ "${CI_INSTALL:-}" = off ] || ! command -v apt-get > /dev/null; then

@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the service and the page of docs/tutorials/live-text.md in Chromium, with three nodes on free ports. Requires PyJWT. */
+/** Runs the service and the page of docs/tutorials/live-text.md in Chromium, with three nodes on free ports. */
 @Tag("release")
 class LiveTextTutorialTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
-    private static final String PYTHON = System.getenv().getOrDefault("PYTHON", "/usr/bin/python3");
 
     @TempDir
     Path directory;
@@ -73,7 +72,12 @@ class LiveTextTutorialTest {
         }
     }
 
-    private Process startService(TestCluster<NodeProcess> cluster) throws IOException {
+    private Process startService(TestCluster<NodeProcess> cluster) throws IOException, InterruptedException {
+        Process pip = new ProcessBuilder("python3", "-m", "pip", "install", "-t", "" + directory, "pyjwt==2.16.0")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(pip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(pip.waitFor()).as(output).isZero();
         String page = Pattern.compile("127\\.0\\.0\\.1:(\\d)9645")
                 .matcher(Files.readString(Path.of("../../docs/tutorials/live-text.md"))
                         .replace(", 8000)", ", 0)"))
@@ -81,7 +85,7 @@ class LiveTextTutorialTest {
                         cluster.node(Integer.parseInt(address.group(1))).streamAddress());
         Files.writeString(directory.resolve("service.py"), block(page, "python"));
         Files.writeString(directory.resolve("page.html"), block(page, "html"));
-        ProcessBuilder service = new ProcessBuilder(PYTHON, "service.py")
+        ProcessBuilder service = new ProcessBuilder("python3", "service.py")
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         service.environment().putAll(Map.of("SECRET", SECRET, "PYTHONUTF8", "1", "no_proxy", "127.0.0.1"));

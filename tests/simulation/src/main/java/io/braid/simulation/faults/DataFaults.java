@@ -90,7 +90,8 @@ public final class DataFaults extends Actor implements Workload {
         for (Path shard : someShards(machine, random)) {
             delete(machine, shard);
         }
-        // Under a running node, the deletion fails the log directory. If it holds the last member of an ISR, only a restart ends the outage.
+        // Under a running node, the deletion fails the log directory. If it holds the last member of an ISR, only a
+        // restart ends the outage.
         return machine.disk.hasFailed() ? machine::repairDisk : machine::start;
     }
 
