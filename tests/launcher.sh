@@ -173,6 +173,7 @@ BRAID_CDS=now "$braid" version 2> "$work/err"
 last_call | grep -q -- '-XX:SharedArchiveFile=.*\.jsa' || fail "a command on Java 25 does not use its archive"
 "$braid" start
 last_call | grep -q -- '-XX:AOTCache=.*\.aot' || fail "a node on Java 25 does not use its AOT cache"
+last_call | grep -q -- -Xnoclassgc || fail "a node can unload a class to which the profiles of its AOT cache point"
 echo "ok: on Java 25, nodes use an AOT cache and commands a class data archive"
 
 for command in produce consume; do
