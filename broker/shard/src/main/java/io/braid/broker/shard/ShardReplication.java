@@ -315,15 +315,15 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
                 .join();
     }
 
-    /**
-     * Starts or resumes copying another replica's log. The shard's current log stays in use until
-     * {@link #finishInstall}. Blocks.
-     */
     @Override
     public boolean isEmpty(int shardId) throws IOException {
         return !directories.hasFiles(shardId);
     }
 
+    /**
+     * Starts or resumes copying another replica's log. The shard's current log stays in use until
+     * {@link #finishInstall}. Blocks.
+     */
     @Override
     public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
         if (shards.query(

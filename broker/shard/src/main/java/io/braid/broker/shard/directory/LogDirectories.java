@@ -207,7 +207,12 @@ public final class LogDirectories {
     public Map<Integer, Boolean> discardAbandoned(IntPredicate mayResume) throws IOException {
         Map<Integer, Boolean> found = new TreeMap<>();
         synchronized (homes) {
-            homes.all().keySet().forEach(shard -> found.put(shard, false));
+            // A home proves no files, because a copy that outlives its shard's deletion assigns one again.
+            homes.all().forEach((shard, id) -> {
+                if (!usable.containsKey(id) || usable.get(id).failed()) {
+                    found.put(shard, false);
+                }
+            });
         }
         for (LogDirectory directory : usable.values()) {
             if (!directory.failed()) {

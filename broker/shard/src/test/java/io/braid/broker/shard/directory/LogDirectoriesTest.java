@@ -78,6 +78,20 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void erasuresWaitOnlyForShardsThatMayHaveFiles() throws Exception {
+        LogDirectories directories = directories("a", "b");
+        directories.open(0).close();
+        directories.open(1).close();
+        directories.open(2).close();
+        directories.drop(2);
+        assertThat(directories.hasFiles(2)).as("the question of a late copy").isFalse();
+        assertThat(directories.discardAbandoned(shard -> false)).containsOnlyKeys(0, 1);
+        close();
+
+        assertThat(without("b", "a", "b").discardAbandoned(shard -> false)).containsOnlyKeys(0, 1);
+    }
+
+    @Test
     void removingADirectoryFromTheConfigurationReassignsItsShards() throws Exception {
         LogDirectories directories = directories("a", "b", "c");
         int inB = directories.indexOf(0) == 1 ? 0 : directories.indexOf(1) == 1 ? 1 : 2;
