@@ -59,7 +59,7 @@ record ErasureAccess(
         if (endLsn <= committedLsn()) {
             parts.checkpoints().requestAtLeast(endLsn);
         }
-        parts.merger().requestScan();
+        parts.merger().onMarked();
         archive().onMarked(endLsn);
     }
 

@@ -16,10 +16,14 @@ public final class MergeBudget {
     public static final int PACED_SLOWDOWN = 4;
 
     private static final double BURST_SECONDS = 1;
+    private static final int NO_SHARD = -1;
 
     private int logsAtOnce;
 
     private final Set<Integer> merging = new HashSet<>();
+    /** The merging shard that holds the erasures' permit. */
+    private int erasing = NO_SHARD;
+
     private final Set<Integer> compacting = new HashSet<>();
     private final TokenBucket reads;
     /** The part of the available bytes that compaction may use. */
@@ -71,12 +75,23 @@ public final class MergeBudget {
      * concurrency limit is reached.
      */
     synchronized boolean enter(int shard) {
-        return !compacting.contains(shard)
-                && (merging.contains(shard) || (merging.size() < logsAtOnce && merging.add(shard)));
+        int others = merging.size() - (erasing == NO_SHARD ? 0 : 1);
+        return !compacting.contains(shard) && (merging.contains(shard) || (others < logsAtOnce && merging.add(shard)));
+    }
+
+    /** Like {@link #enter}, but prefers a permit that only erasures get. Otherwise each of their merges would wait for a scan of every log. */
+    synchronized boolean enterForErasure(int shard) {
+        if (erasing == NO_SHARD && !isClosed() && !compacting.contains(shard) && merging.add(shard)) {
+            erasing = shard;
+        }
+        return enter(shard);
     }
 
     synchronized void leave(int shard) {
         merging.remove(shard);
+        if (erasing == shard) {
+            erasing = NO_SHARD;
+        }
     }
 
     /** Returns whether adjacent segments of a shard are being merged. */

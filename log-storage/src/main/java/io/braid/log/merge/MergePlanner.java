@@ -2,9 +2,11 @@ package io.braid.log.merge;
 
 import io.braid.log.compact.DirtyPart;
 import io.braid.log.compact.TopicCompaction;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Decides what to merge. {@link #plan} selects adjacent segments in this order of priority: segments that free the most
@@ -137,14 +139,15 @@ record MergePlanner(Limits limits) {
         return one.scattered() && nowMs - one.sealedMs() >= limits.sortAfterMs();
     }
 
+    /** Starts at the oldest wanted segment. One with erased data goes first, because an erasure has a deadline. */
     private Optional<Plan> first(List<Candidate> candidates, long spaceBytes, Reason reason, IntPredicate wanted) {
-        for (int i = 0; i < candidates.size(); i++) {
-            Candidate one = candidates.get(i);
-            if (one.eligible() && wanted.test(i) && one.keptBytes() <= spaceBytes) {
-                return Optional.of(grow(candidates, i, spaceBytes, reason, wanted));
-            }
-        }
-        return Optional.empty();
+        return IntStream.range(0, candidates.size())
+                .filter(i -> candidates.get(i).eligible() && candidates.get(i).keptBytes() <= spaceBytes)
+                .filter(wanted)
+                .boxed()
+                .min(Comparator.comparing((Integer i) -> candidates.get(i).deadSinceMs() != ERASE_NOW)
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(seed -> grow(candidates, seed, spaceBytes, reason, wanted));
     }
 
     /** Adds adjacent segments that qualify for the same reason, as long as the result fits into one segment. */

@@ -85,6 +85,9 @@ public final class Merger {
     /** Whether a scan may find more candidates than the last one did, even if {@link #reclaim} is unchanged. */
     private boolean changed;
 
+    /** Whether the next scan is likely to find a marked segment. */
+    private boolean erasing;
+
     private long reclaimSeen;
     private long turnSeen;
     private long nextScanMs;
@@ -183,9 +186,10 @@ public final class Merger {
         return usage.hasAgedDeadBytes();
     }
 
-    /** Makes a scan due after the usual interval, although no data has died. */
-    public void requestScan() {
+    /** Makes a scan due after the usual interval, because an erasure has marked segments. */
+    public void onMarked() {
         changed = true;
+        erasing = true;
     }
 
     /** Applies the results of finished tasks on the shard thread. */
@@ -237,7 +241,7 @@ public final class Merger {
         boolean newTurn = reclaim.turn() != turnSeen;
         turnSeen = reclaim.turn();
         scanWanted = (scanWanted || newTurn) && isScanDue(nowMs);
-        if (scanWanted && budget.enter(context.shard())) {
+        if (scanWanted && enter()) {
             scanWanted = false;
             changed = false;
             waitsForLsn = Long.MAX_VALUE;
@@ -258,12 +262,16 @@ public final class Merger {
         }
         MergeCandidateScan scan = pending;
         pending = null;
-        if (!budget.enter(context.shard())) {
+        if (!enter()) {
             changed = true;
             return Optional.empty();
         }
         working = true;
         return Optional.of(() -> inLane(() -> scan(scan, nowMs)));
+    }
+
+    private boolean enter() {
+        return erasing ? budget.enterForErasure(context.shard()) : budget.enter(context.shard());
     }
 
     private boolean isScanDue(long nowMs) {
@@ -352,6 +360,7 @@ public final class Merger {
         waitsForCheckpoint = found.waitsForCheckpoint();
         waitsForLsn = found.waitsForLsn();
         changed |= found.incomplete();
+        erasing = found.inputs().stream().anyMatch(Segment::awaitsErasure);
         if (stopped) {
             return;
         }

@@ -9,6 +9,25 @@ class MergeBudgetTest {
     private final MergeBudget budget = new MergeBudget(RewriteConfig.defaults());
 
     @Test
+    void erasuresHaveOneMorePermitAndCompeteForTheOthers() {
+        assertThat(budget.enterForErasure(1)).isTrue();
+        assertThat(budget.enter(2)).as("a merge that frees space").isTrue();
+        assertThat(budget.enterForErasure(3)).isFalse();
+
+        budget.leave(1);
+        assertThat(budget.enter(4)).isFalse();
+        assertThat(budget.enterForErasure(3)).isTrue();
+
+        budget.leave(2);
+        assertThat(budget.enterForErasure(1)).isTrue();
+        assertThat(budget.enter(2)).isFalse();
+
+        budget.leave(3);
+        budget.limit(0, 1 << 20);
+        assertThat(budget.enterForErasure(3)).isFalse();
+    }
+
+    @Test
     void moreLogsMayStartOnceTheLimitIsRaised() {
         assertThat(budget.enter(1)).isTrue();
         assertThat(budget.enter(2)).isFalse();

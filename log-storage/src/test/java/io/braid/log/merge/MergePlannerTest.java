@@ -49,6 +49,14 @@ class MergePlannerTest {
     }
 
     @Test
+    void erasedDataComesBeforeOlderDeadBytes() {
+        segment(true, 100, 90, 0, false).segment(100, 100);
+        segment(true, 100, 100, MergePlanner.ERASE_NOW, false).segment(100, 100);
+        segment(true, 100, 100, MergePlanner.ERASE_NOW, false);
+        plans(2, 2, Reason.AGE);
+    }
+
+    @Test
     void qualifyingAdjacentSegmentsAreIncludedWhileTheResultFits() {
         segment(100, 45).segment(100, 30).segment(100, 20).segment(100, 40);
         plans(1, 3, Reason.RECLAIM);

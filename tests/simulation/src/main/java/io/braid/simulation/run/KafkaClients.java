@@ -66,7 +66,8 @@ final class KafkaClients {
                                 && String.valueOf(cause.getMessage()).contains("is corrupt")),
                         "a broker serves no corrupt batch",
                         () -> e + ": " + e.getCause());
-                // A disk that loses flushed entries can leave a gap, which a leader has only if no other disk can fill it.
+                // A disk that loses flushed entries can leave a gap, which a leader has only if no other disk can fill
+                // it.
                 if (!(cluster.recordsCorrupted || cluster.world.isDataLost())
                         || !String.valueOf(e.getMessage()).startsWith("Encountered corrupt message")) {
                     throw e;

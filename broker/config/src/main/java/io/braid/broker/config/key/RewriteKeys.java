@@ -15,8 +15,8 @@ public final class RewriteKeys {
                     "log.cleaner.threads",
                     integer(0, 256).in("logs"),
                     "1",
-                    "The number of shard logs per directory that are rewritten concurrently. The value 0 disables"
-                            + " rewriting, so space is freed only by deleting entire segments.")
+                    "The number of shard logs per directory that are rewritten concurrently. An erasure may rewrite"
+                            + " one more. The value 0 disables rewriting, so space is freed only by deleting entire segments.")
             .atRunTime();
     public static final ConfigKey<Long> BYTES_PER_SECOND = key(
                     "log.rewrite.bytes.per.second",
