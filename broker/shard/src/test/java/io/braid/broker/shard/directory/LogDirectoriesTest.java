@@ -80,9 +80,10 @@ class LogDirectoriesTest {
     @Test
     void erasuresWaitOnlyForShardsThatMayHaveFiles() throws Exception {
         LogDirectories directories = directories("a", "b");
-        directories.open(0).close();
-        directories.open(1).close();
-        directories.open(2).close();
+        for (int shard = 0; shard < 3; shard++) {
+            Files.createDirectories(
+                    directories.paths().get(directories.indexOf(shard)).resolve("shards/" + shard));
+        }
         directories.drop(2);
         assertThat(directories.hasFiles(2)).as("the question of a late copy").isFalse();
         assertThat(directories.discardAbandoned(shard -> false)).containsOnlyKeys(0, 1);
