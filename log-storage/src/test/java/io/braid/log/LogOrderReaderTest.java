@@ -91,6 +91,24 @@ class LogOrderReaderTest {
         log.append(entries);
     }
 
+    @Test
+    void readContinuesAtTheBatchWhoseSinkHasThrown() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
+            append(log, 0, 1, 100);
+            Found second = append(log, 1, 1, 100);
+            LogOrderReader.Sink failing = batch -> {
+                if (batch.offset() == second.offset()) {
+                    throw new IOException("the log start is unavailable");
+                }
+                return true;
+            };
+            assertThatThrownBy(() -> reader.read(log.log.entries(), 0, end(log), 1 << 20, (msb, lsb) -> true, failing))
+                    .hasMessage("the log start is unavailable");
+
+            assertThat(readAll(log, second.offset(), 1 << 20, 10)).containsExactly(second);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 5_000, 1 << 20})
     void readsBatchesOfSelectedTopicsInAppendOrder(int maxBytes) throws IOException {

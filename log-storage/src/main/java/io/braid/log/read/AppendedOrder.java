@@ -147,12 +147,13 @@ final class AppendedOrder {
             seenTo = 0;
             while (walk.next()) {
                 int header = walk.header();
+                // The pass may throw, and a later read may continue from this entry.
+                goTo(lsn, start + header, start + walk.documentEnd());
                 if (header >= seenTo) {
                     lookAhead(chunk, pass);
                 }
                 check(chunk, header);
-                if (EntryHeader.lsn(chunk, header) >= endLsn || !offer(chunk, header, pass)) {
-                    goTo(EntryHeader.lsn(chunk, header), start + header, start + walk.documentEnd());
+                if (lsn >= endLsn || !offer(chunk, header, pass)) {
                     return 0;
                 }
                 lsn = EntryHeader.nextLsn(chunk, header);
