@@ -161,7 +161,7 @@ public final class BrokerSession implements AutoCloseable {
 
     /**
      * Returns whether a majority of controllers had no newer metadata than a version, according to their responses to
-     * heartbeats that were sent within the given time.
+     * heartbeats that were sent within the given time. Newer metadata on a peer disproves that.
      */
     public boolean wasCurrentWithin(long version, long timeMs) {
         return heartbeats.wasCurrentSince(runtime.nowNs() - timeMs * 1_000_000, version);
@@ -442,8 +442,11 @@ public final class BrokerSession implements AutoCloseable {
      * to date.
      */
     public void catchUp(long version) {
-        if (images.image().version() < version && catchingUp.compareAndSet(false, true)) {
-            thread.later(() -> pollAnother(version), CATCH_UP_GRACE_MS);
+        if (images.image().version() < version) {
+            heartbeats.onNewerVersion(version);
+            if (catchingUp.compareAndSet(false, true)) {
+                thread.later(() -> pollAnother(version), CATCH_UP_GRACE_MS);
+            }
         }
     }
 

@@ -38,7 +38,7 @@ final class HeartbeatLoop implements AutoCloseable {
         void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
 
-    /** The metadata version that a controller had after a heartbeat was sent. */
+    /** The metadata version that a controller or peer had at or after a time. */
     private record Report(long sentNs, long version) {}
 
     private final NodeRuntime runtime;
@@ -53,6 +53,7 @@ final class HeartbeatLoop implements AutoCloseable {
     private final Map<ControllerChannel, Long> awaitedSinceNs = new ConcurrentHashMap<>();
     private final Map<ControllerChannel, Long> certificateExpiryMs = new ConcurrentHashMap<>();
     private final AtomicLong appliedByAll = new AtomicLong();
+    private volatile Optional<Report> peerReport = Optional.empty();
     private volatile DiskState disk = DiskState.HEALTHY;
     private volatile Optional<LinkReporter> links = Optional.empty();
     private volatile long brokerEpoch = -1;
@@ -108,8 +109,17 @@ final class HeartbeatLoop implements AutoCloseable {
         return 2 * heard > all.size();
     }
 
+    /** Records a peer's newer metadata, which outdates the controllers' responses before the next heartbeat. */
+    void onNewerVersion(long version) {
+        peerReport = Optional.of(new Report(runtime.nowNs(), version));
+    }
+
     /** See {@link BrokerSession#wasCurrentWithin}. The time is a {@code runtime.nowNs()} value. */
     boolean wasCurrentSince(long sinceNs, long version) {
+        Report peer = peerReport.orElse(null);
+        if (peer != null && peer.sentNs - sinceNs >= 0 && peer.version > version) {
+            return false;
+        }
         List<ControllerChannel> all = controllers.get();
         int agreeing = 0;
         for (ControllerChannel controller : all) {

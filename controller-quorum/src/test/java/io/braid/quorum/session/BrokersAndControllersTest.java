@@ -107,6 +107,19 @@ class BrokersAndControllersTest {
     }
 
     @Test
+    void newerMetadataOnAPeerOutdatesTheControllersResponses() throws Exception {
+        quorum.startAll();
+        BrokerSession session = serving(1);
+        long future = session.image().version() + 1_000;
+        TestQuorum.await("no majority has responded", () -> session.wasCurrentWithin(future, 600_000));
+
+        session.catchUp(future + 1);
+
+        assertThat(session.wasCurrentWithin(future, 600_000)).isFalse();
+        assertThat(session.wasCurrentWithin(future + 1, 600_000)).isTrue();
+    }
+
+    @Test
     void nothingWaitsForTheCommonPool() throws Exception {
         quorum.startAll();
         BrokerSession session = serving(1);
