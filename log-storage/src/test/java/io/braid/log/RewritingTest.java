@@ -244,7 +244,7 @@ class RewritingTest {
     }
 
     @Test
-    void rewriteThatFailsAtAnyStepLeavesTheLogUnchanged() {
+    void rewriteThatFailsAtAnyStepLeavesTheLogUnchanged() throws IOException {
         Map<Integer, byte[]> wanted = halfDead();
         for (int at = 1; at < 12; at++) {
             int failing = at;
@@ -257,6 +257,9 @@ class RewritingTest {
             settle();
             log.log.manifest().fileStep(FileStep.NONE);
             assertSame(wanted);
+            log.directory.pollSpace();
+            log.maintain();
+            assertNoLeftovers(log);
             log.reopen();
             assertSame(wanted);
         }

@@ -158,7 +158,7 @@ final class AdjacentMerge implements MergeSlices.Merge {
         }
     }
 
-    /** Keeps the output file because the manifest may list it. Recovery decides whether it is valid. */
+    /** Keeps the output file because the manifest may list it; see {@link LiveManifest#add}. */
     void keepFile() {
         made = Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -7,6 +8,9 @@ import io.braid.log.sorted.ManifestFile;
 import io.braid.log.sorted.SegmentManifest;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
@@ -17,6 +21,7 @@ import java.util.function.UnaryOperator;
 public final class LiveManifest {
     private final LogFiles files;
     private final AtomicLong nextNumber = new AtomicLong(1);
+    private final List<Path> rejected = new CopyOnWriteArrayList<>();
     private volatile SegmentManifest current = SegmentManifest.EMPTY;
     private volatile FileStep step = FileStep.NONE;
 
@@ -27,6 +32,7 @@ public final class LiveManifest {
     /** Starts after recovery. */
     public void start(SegmentManifest recovered) {
         current = recovered;
+        recovered.segments().forEach(listed -> rejected.remove(files.directory().resolve(listed.file())));
         nextNumber.accumulateAndGet(recovered.next(), Math::max);
     }
 
@@ -61,6 +67,31 @@ public final class LiveManifest {
     /** Like {@link #nextNumber}, but writes nothing, so the log may be closed. */
     int reserveNumber() {
         return Math.toIntExact(nextNumber.getAndIncrement());
+    }
+
+    /** Lists a new segment. After a failure, either manifest may be in effect, so the file stays until {@link #settle}. */
+    synchronized void add(SegmentManifest.Sorted segment) throws IOException {
+        try {
+            change(now -> now.with(List.of(segment)));
+        } catch (IOException | RuntimeException e) {
+            rejected.add(files.directory().resolve(segment.file()));
+            throw e;
+        }
+    }
+
+    /** Returns whether no failed {@link #add} has left a file. Does not block. */
+    boolean isSettled() {
+        return rejected.isEmpty();
+    }
+
+    /** Deletes the files of failed additions, which would otherwise keep their records until the next recovery. */
+    synchronized void settle() throws IOException {
+        ManifestFile.write(files, current, step);
+        for (Path file : rejected) {
+            Files.deleteIfExists(file);
+        }
+        DurableFiles.force(files.directory());
+        rejected.clear();
     }
 
     /**

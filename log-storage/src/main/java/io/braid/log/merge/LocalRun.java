@@ -60,8 +60,7 @@ final class LocalRun implements RunTarget {
                 run,
                 CompactedSet.of(earlier));
         Path file = manifest.files().sorted(number);
-        manifest.change(now -> now.with(
-                List.of(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()))));
+        manifest.add(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()));
         return CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(manifest.files(), file)), run);
     }
 

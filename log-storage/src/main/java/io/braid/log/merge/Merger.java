@@ -178,7 +178,7 @@ public final class Merger {
 
     /** Returns whether no merge has an unfinished output or an undeleted input. */
     public boolean isSettled() {
-        return job == null && replaced.isEmpty();
+        return job == null && replaced.isEmpty() && manifest.isSettled();
     }
 
     /** See {@link SegmentUsages#hasAgedDeadBytes}. */
@@ -437,6 +437,9 @@ public final class Merger {
                 results.add(() -> replaced = List.of());
             });
         }
+        if (!manifest.isSettled() && unpinned && context.directory().writable()) {
+            return Optional.of(manifest::settle);
+        }
         return Optional.empty();
     }
 
@@ -451,7 +454,7 @@ public final class Merger {
             // The entries that made the dropped batches dead must be durable before the batches are removed.
             flusher.flush();
             try {
-                manifest.change(now -> now.with(List.of(entry.get())));
+                manifest.add(entry.get());
             } catch (IOException | RuntimeException e) {
                 done.keepFile();
                 throw e;
