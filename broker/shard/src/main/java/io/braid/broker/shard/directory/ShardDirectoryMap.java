@@ -110,10 +110,14 @@ final class ShardDirectoryMap {
 
     /**
      * Sets the current directories and their paths, and returns whether the mapping changed. Shards in other
-     * directories are forgotten, so that they can be copied from other replicas; see {@link HeldShards}.
+     * directories are forgotten, so that they can be copied from other replicas; see {@link HeldShards}. If a new directory has
+     * taken their path, they stay there, so that a volume that is mounted late hides those copies.
      */
     boolean directories(Map<Uuid, String> now) {
         boolean changed = !new HashMap<>(paths).equals(now);
+        Map<String, Uuid> byPath = new HashMap<>();
+        now.forEach((id, path) -> byPath.put(path, id));
+        homes.replaceAll((shard, id) -> now.containsKey(id) ? id : byPath.getOrDefault(paths.get(id), id));
         paths.clear();
         paths.putAll(now);
         boolean forgotten = homes.values().removeIf(id -> !now.containsKey(id));

@@ -102,6 +102,18 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void shardsOfAnUnmountedVolumeAreRecreatedOnItsMountPoint() throws Exception {
+        LogDirectories directories = directories("a", "b");
+        assertThat(List.of(0, 1, 2, 3)).map(directories::indexOf).containsExactly(0, 1, 0, 1);
+        directories.drop(0);
+        directories.drop(2);
+        close();
+        Files.move(dir.resolve("b"), dir.resolve("volume"));
+
+        assertThat(List.of(1, 3)).map(directories("a", "b")::indexOf).containsExactly(1, 1);
+    }
+
+    @Test
     void unusableDirectoryWithUnknownShardsIsAnError() throws Exception {
         assertThatThrownBy(() -> without("b", "a", "b"))
                 .isInstanceOf(IOException.class)
