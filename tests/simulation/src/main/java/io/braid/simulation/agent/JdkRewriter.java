@@ -59,6 +59,12 @@ final class JdkRewriter extends MethodVisitor {
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, "hashOf", "(Ljava/lang/Class;)I", false);
             return;
         }
+        // Java 25 retries here after any error, which would keep a killed thread waiting for a lock.
+        if (name.equals("park") && method.endsWith("Synchronizer.reacquire")) {
+            mv.visitInsn(Opcodes.LCONST_1);
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, "parkNanos", "(J)Z", false);
+            mv.visitInsn(Opcodes.POP);
+        }
         boolean clock =
                 owner.equals("java/lang/System") && (name.equals("nanoTime") || name.equals("currentTimeMillis"));
         super.visitMethodInsn(opcode, clock ? HOOKS : owner, name, type, isInterface);

@@ -18,6 +18,8 @@ import org.apache.kafka.common.TopicPartition;
  * offsets. It ignores transactions, whose markers may be lost.
  */
 public final class SurvivorAudit extends Actor {
+    private static final long IDLE_MS = 100;
+
     private final Set<Write> received = new HashSet<>();
 
     public SurvivorAudit(Cluster cluster) {
@@ -37,15 +39,20 @@ public final class SurvivorAudit extends Actor {
                 .toList();
     }
 
-    /** Seeks to the first missing record of each partition, which skips the destroyed ones. */
-    private void read() {
+    /** Seeks to the first missing record of each partition, which skips the destroyed ones. A late write can add one at any time. */
+    private void read() throws InterruptedException {
         KafkaConsumer<String, String> consumer =
                 cluster.kafkaConsumer("auto.offset.reset=earliest", "request.timeout.ms=5000");
         Map<TopicPartition, Long> sought = new HashMap<>();
-        for (List<Write> missing = missing(); !missing.isEmpty(); missing = missing()) {
+        while (true) {
             Map<TopicPartition, Long> first = new HashMap<>();
-            missing.forEach(write ->
-                    first.merge(new TopicPartition(write.topic.name, write.partition), write.offset(), Math::min));
+            missing()
+                    .forEach(write -> first.merge(
+                            new TopicPartition(write.topic.name, write.partition), write.offset(), Math::min));
+            if (first.isEmpty()) {
+                Thread.sleep(IDLE_MS);
+                continue;
+            }
             consumer.assign(first.keySet());
             first.forEach((partition, offset) -> {
                 if (!offset.equals(sought.put(partition, offset))) {
