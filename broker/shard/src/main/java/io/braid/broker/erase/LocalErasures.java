@@ -224,6 +224,11 @@ public final class LocalErasures implements Component {
                             .max()
                             .orElse(0));
         }
+        policy.ids().descendingSet().stream()
+                .filter(version -> results.stream()
+                        .allMatch(shard -> shard.of(version, false).isComplete()))
+                .findFirst()
+                .ifPresent(shards::onErased);
         rewriteAllMs = shards.rewriteMs(sizes);
         return new Report(results, shards.rewriteMs(bytesLeft));
     }

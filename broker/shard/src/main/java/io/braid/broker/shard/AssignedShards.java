@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.directory.HeldShards;
 import io.braid.broker.shard.directory.LogDirectories;
 import io.braid.broker.shard.directory.LogDirectoryOfflineException;
+import io.braid.broker.shard.directory.MissedErasures;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ElectionHistory;
 import io.braid.image.ClusterImage;
@@ -43,6 +44,7 @@ final class AssignedShards {
     private final Supplier<FollowListener> following;
     private final OfflineShards offline;
     private final HeldShards held;
+    private final MissedErasures missedErasures;
     private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
     /** The leader epoch in which each shard accepts writes; absent if it does not. */
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
@@ -75,6 +77,11 @@ final class AssignedShards {
         this.following = following;
         this.offline = offline;
         this.held = new HeldShards(brokerId, directories);
+        this.missedErasures = new MissedErasures(brokerId, directories);
+    }
+
+    MissedErasures missedErasures() {
+        return missedErasures;
     }
 
     /** Returns the shard's assignment, or empty if this broker is neither its leader nor a replica. Any thread. */
@@ -97,6 +104,7 @@ final class AssignedShards {
     void apply(ClusterImage image) {
         ClusterImage previous = latest;
         latest = image;
+        missedErasures.apply(image.erasures());
         for (ShardImage shard : image.shards()) {
             boolean mine = isMine(shard);
             if (!mine && removals.containsKey(shard.id())) {
@@ -270,6 +278,7 @@ final class AssignedShards {
         try {
             shards.retire(id);
             directories.drop(id);
+            missedErasures.onGone(id);
             LOG.info("event=shard_dropped shard={} replicas={} version={}", id, shard.replicas(), shard.version());
         } catch (IOException | RuntimeException e) {
             // The remaining files are unused, and the next start retries the deletion.
@@ -346,6 +355,7 @@ final class AssignedShards {
     /** Runs on the shard thread. */
     private void assignHost(ShardHost host, ShardAssignment now, long nowMs) {
         host.log().archive().onAssigned();
+        host.following().missedErasure(missedErasures.contains(host.shardId()));
         host.assign(now, nowMs);
         if (host.leaderEpoch() == now.leaderEpoch()) {
             leading.put(host.shardId(), now.leaderEpoch());
@@ -436,6 +446,7 @@ final class AssignedShards {
             ClusterImage image = latest;
             if (now != null) {
                 host.submit(nowMs -> {
+                    host.following().missedErasure(missedErasures.contains(host.shardId()));
                     // Within an epoch, the log may hold topics that are newer than the image.
                     if (!host.assignAfter(previous, now, nowMs)) {
                         host.sweep().start(image);
@@ -471,6 +482,7 @@ final class AssignedShards {
             try {
                 requireCurrentCopy(shardId, wanted.getAsBoolean()); // The log could acknowledge entries until now.
                 install.finish();
+                missedErasures.onGone(shardId);
             } finally {
                 ShardHost opened = openOrDefer(shardId);
                 ShardAssignment assignment = assignments.get(shardId);

@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.directory.MissedErasures;
 import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -22,6 +23,7 @@ public final class ErasableShards {
     private final int brokerId;
     private final OpenShards open;
     private final LogDirectories directories;
+    private final MissedErasures missed;
 
     /** The result of polling one log. */
     public record Polled(LogErasure.Step step, long sizeBytes) {}
@@ -30,6 +32,7 @@ public final class ErasableShards {
         this.brokerId = brokerId;
         this.open = shards.open();
         this.directories = directories;
+        this.missed = shards.missedErasures();
     }
 
     public ErasureIndex index() {
@@ -81,6 +84,11 @@ public final class ErasableShards {
                     ? Optional.empty()
                     : Optional.of(new Polled(log.erasure().poll(policy, behind, wallMs), sizeBytes(log)));
         });
+    }
+
+    /** See {@link MissedErasures#onErased}. */
+    public void onErased(long version) {
+        missed.onErased(version);
     }
 
     private static long sizeBytes(SharedLog log) {

@@ -36,6 +36,7 @@ final class ReplicaFollowing extends ShardComponent<ShardHost> {
     private final FetchNotifier notifier;
     private final LoadQueue<Received> loading;
     private volatile boolean refusing;
+    private boolean missedErasure;
 
     /** @param deferred whether the response's entries were dropped to wait for a flush */
     private record Received(FetchResult response, boolean deferred, Consumer<FollowerPosition> next) {}
@@ -44,6 +45,11 @@ final class ReplicaFollowing extends ShardComponent<ShardHost> {
         super(host);
         this.notifier = notifier;
         this.loading = new LoadQueue<>(host::readRows, this::onLoaded);
+    }
+
+    /** Sets whether the log may hold erased records. It then rejoins the ISR only as a copy of the leader's. */
+    void missedErasure(boolean missed) {
+        missedErasure = missed;
     }
 
     /** Returns the next fetch position. */
@@ -57,8 +63,8 @@ final class ReplicaFollowing extends ShardComponent<ShardHost> {
             return position.failed(Errors.UNKNOWN_SERVER_ERROR);
         }
         // Fetching later entries cannot fill a hole in the middle of the log.
-        boolean copies =
-                (hasGap() && !toleratesGap()) || (host.wantsCopy() && !replica.electable() && position.follows());
+        boolean copies = (hasGap() && !toleratesGap())
+                || ((host.wantsCopy() || missedErasure) && !replica.electable() && position.follows());
         return copies && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }
 

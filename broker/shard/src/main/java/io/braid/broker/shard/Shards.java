@@ -12,6 +12,7 @@ import io.braid.broker.shard.component.ShardEvents;
 import io.braid.broker.shard.component.ShardMessage;
 import io.braid.broker.shard.component.StateCounters;
 import io.braid.broker.shard.directory.LogDirectories;
+import io.braid.broker.shard.directory.MissedErasures;
 import io.braid.broker.shard.erasure.ErasureIndex;
 import io.braid.broker.shard.read.InterestRemoval;
 import io.braid.broker.shard.read.ShardSnapshots;
@@ -140,6 +141,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** Returns the replication interface. */
     public ShardReplication replication() {
         return replication;
+    }
+
+    MissedErasures missedErasures() {
+        return assigned.missedErasures();
     }
 
     OpenShards open() {

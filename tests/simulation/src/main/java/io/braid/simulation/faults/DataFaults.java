@@ -130,7 +130,7 @@ public final class DataFaults extends Actor implements Workload {
     }
 
     /** Starts a node on an empty mount point. Its volume returns later, and hides the files that the node wrote meanwhile. */
-    private SimProcess.Task unmount(Machine machine, SeededRandom random) throws IOException {
+    public SimProcess.Task unmount(Machine machine, SeededRandom random) throws IOException {
         Path directory = random.pick(machine.logDirectories());
         Path hidden = directory.resolveSibling(SimDisk.UNMOUNTED);
         List<Integer> shards =

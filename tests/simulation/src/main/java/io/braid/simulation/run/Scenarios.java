@@ -8,6 +8,7 @@ import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.disk.SimDisk;
 import io.braid.simulation.faults.DataFaults;
+import io.braid.simulation.kernel.SimProcess;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,6 +212,22 @@ public final class Scenarios {
                         leader.start();
                     },
                     cluster -> cluster.set("broker.session.timeout.ms=20000")),
+            new Scenario(
+                    "volume-returns-after-an-erasure",
+                    2,
+                    "erasure",
+                    "",
+                    script -> {
+                        script.pause(2_000);
+                        Machine machine = script.leader();
+                        machine.stop();
+                        SimProcess.Task mount = new DataFaults(script.cluster())
+                                .unmount(machine, script.cluster().world.random("volume"));
+                        script.awaitHealth();
+                        script.repeatUntil("erasures completed", "erase keys");
+                        mount.run();
+                    },
+                    cluster -> Probes.skip("io.braid.broker.shard.directory.MissedErasures.contains", false)),
             new Scenario(
                     "read-by-key-from-a-replaced-leader",
                     30,
