@@ -218,13 +218,25 @@ public final class Scenarios {
                     "erasure",
                     "",
                     script -> {
-                        script.pause(2_000);
+                        script.pause(3_000);
+                        // A follower that is behind rewritten entries would copy the leader's log in any case.
+                        script.cluster().world.stopWriting();
+                        script.pause(1_000);
                         Machine machine = script.leader();
                         machine.stop();
                         SimProcess.Task mount = new DataFaults(script.cluster())
                                 .unmount(machine, script.cluster().world.random("volume"));
                         script.awaitHealth();
                         script.repeatUntil("erasures completed", "erase keys");
+                        script.cluster()
+                                .world
+                                .await(
+                                        "all receipts",
+                                        () -> script.cluster()
+                                                .image()
+                                                .erasures()
+                                                .pending()
+                                                .isEmpty());
                         mount.run();
                     },
                     cluster -> Probes.skip("io.braid.broker.shard.directory.MissedErasures.contains", false)),
