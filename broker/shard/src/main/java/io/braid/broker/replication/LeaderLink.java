@@ -143,9 +143,11 @@ final class LeaderLink implements FetchLane.Host {
 
     @Override
     public void copySnapshot(int shardId, int leaderEpoch) {
-        NeededCopy needed = copies.computeIfAbsent(shardId, id -> new NeededCopy(leaderEpoch));
+        NeededCopy needed = copies.compute(
+                shardId, (id, known) -> known == null || known.canceled ? new NeededCopy(leaderEpoch) : known);
         copier.copy(
-                new SnapshotCopier.Job(leaderId, endpoint, shardId, leaderEpoch, () -> !needed.canceled),
+                new SnapshotCopier.Job(
+                        leaderId, endpoint, shardId, leaderEpoch, () -> !needed.canceled, () -> needed.canceled = true),
                 loop,
                 () -> lanes.forEach(lane -> lane.locate(shardId)));
     }

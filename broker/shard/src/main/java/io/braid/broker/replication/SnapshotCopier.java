@@ -103,8 +103,15 @@ final class SnapshotCopier implements AutoCloseable {
      *
      * @param endpoint the leader's endpoint
      * @param wanted returns false once the shard fetches again or has another leader; called on any thread
+     * @param onInstalled runs before another queued copy of the shard can start
      */
-    record Job(int leaderId, Optional<Endpoint> endpoint, int shardId, int leaderEpoch, BooleanSupplier wanted) {}
+    record Job(
+            int leaderId,
+            Optional<Endpoint> endpoint,
+            int shardId,
+            int leaderEpoch,
+            BooleanSupplier wanted,
+            Runnable onInstalled) {}
 
     /**
      * Queues the copy of a shard.
@@ -119,7 +126,8 @@ final class SnapshotCopier implements AutoCloseable {
                 job.endpoint(),
                 job.shardId(),
                 job.leaderEpoch(),
-                () -> throttles.isNamed(job.shardId()) == named && job.wanted().getAsBoolean());
+                () -> throttles.isNamed(job.shardId()) == named && job.wanted().getAsBoolean(),
+                job.onInstalled());
         try {
             (named ? namedThread : threads).execute(() -> {
                 long delayMs = (named ? run(onThisThread) : runInTurn(onThisThread)) ? 0 : RETRY_MS;
@@ -221,6 +229,7 @@ final class SnapshotCopier implements AutoCloseable {
             }
             target.finishInstall(job.shardId(), install, job.leaderEpoch(), job.wanted());
             installed = true;
+            job.onInstalled().run();
             LOG.info(
                     "event=replica_copied shard={} end_lsn={}",
                     job.shardId(),

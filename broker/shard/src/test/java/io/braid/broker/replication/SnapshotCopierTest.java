@@ -58,7 +58,7 @@ class SnapshotCopierTest {
         try (var copier =
                 new SnapshotCopier(settings, new FullDisk(), cluster, new CopyThrottles(Long.MAX_VALUE), group)) {
             for (int shard = 0; shard < 100; shard++) {
-                copier.copy(new SnapshotCopier.Job(1, endpoint, shard, 5, () -> true), group, () -> {});
+                copier.copy(new SnapshotCopier.Job(1, endpoint, shard, 5, () -> true, () -> {}), group, () -> {});
             }
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(released).hasValue(100));
