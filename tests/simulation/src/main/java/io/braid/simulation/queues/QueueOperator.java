@@ -11,6 +11,7 @@ import io.braid.broker.share.QueueReport;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -64,10 +65,14 @@ final class QueueOperator extends Actor {
 
     /** Returns a complete report, after checking that no queue's start offset has passed an unfinished record. */
     Optional<QueueReport> describe(QueueGroup group, SeededRandom random) throws InterruptedException {
+        return describe(group, random.pick(cluster.machines));
+    }
+
+    private Optional<QueueReport> describe(QueueGroup group, Machine machine) throws InterruptedException {
         Optional<QueueReport> report = send(
                         new DescribeQueuesRequest(group.name, "", DescribeQueuesRequest.MAX_LIMIT),
                         DescribeQueuesResponse.class,
-                        random)
+                        machine)
                 .map(DescribeQueuesResponse::report);
         for (QueueReport.Partition queue : report.orElse(QueueReport.EMPTY).partitions()) {
             group.sources.stream()
@@ -130,8 +135,18 @@ final class QueueOperator extends Actor {
                         : admin.deleteShareGroupOffsets(group.name, Set.copyOf(group.subscription))
                                 .all())) {
             world.tally.count("queues deleted");
+            // A replaced leader that has not heard of the change still describes its old queues.
+            long version = cluster.image().version();
+            List<Machine> current = cluster.machines.stream()
+                    .filter(machine -> machine.imageInUse()
+                            .filter(image -> image.version() >= version)
+                            .isPresent())
+                    .toList();
+            if (current.isEmpty()) {
+                return;
+            }
             // A leader with old metadata still lists added partitions at 0, and a delayed fetch creates a new queue.
-            describe(group, random)
+            describe(group, random.pick(current))
                     .ifPresent(left -> world.check(
                             left.partitions().stream()
                                     .allMatch(queue -> (queue.partition() >= partitionsBefore
@@ -144,7 +159,11 @@ final class QueueOperator extends Actor {
 
     private <R extends OperatorResponse> Optional<R> send(ApiMessage request, Class<R> type, SeededRandom random)
             throws InterruptedException {
-        return requests.send(random.pick(cluster.machines), request, type)
-                .filter(response -> response.error() == Errors.NONE);
+        return send(request, type, random.pick(cluster.machines));
+    }
+
+    private <R extends OperatorResponse> Optional<R> send(ApiMessage request, Class<R> type, Machine machine)
+            throws InterruptedException {
+        return requests.send(machine, request, type).filter(response -> response.error() == Errors.NONE);
     }
 }
