@@ -266,6 +266,22 @@ class RewritingTest {
     }
 
     @Test
+    void segmentThatAMergeFoundCorruptIsMergedOnceACheckFindsItIntact() throws IOException {
+        Map<Integer, byte[]> wanted = halfDead();
+        List<Segment> sealed =
+                log.log.segments().all().stream().filter(Segment::isSealed).toList();
+        for (Segment segment : sealed) {
+            segment.onCorrupt();
+            segment.file().suspect();
+        }
+
+        settle();
+
+        assertThat(log.log.segments().all()).doesNotContain(sealed.get(0)).anyMatch(Segment::isSorted);
+        assertSame(wanted);
+    }
+
+    @Test
     void eachPartitionIsContiguousInRewrittenSegment() throws IOException {
         halfDead();
         settle();

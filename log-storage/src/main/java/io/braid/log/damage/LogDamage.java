@@ -289,10 +289,11 @@ public final class LogDamage {
 
     private synchronized void onIntact(Segment segment) {
         segment.hasHoles(false);
-        if (found.remove(segment) != null) {
+        boolean repaired = found.remove(segment) != null;
+        segment.onIntact(repaired);
+        if (repaired) {
             beyondRepair = false;
             changed = true;
-            segment.onRepaired();
             onRepair.run();
         }
     }

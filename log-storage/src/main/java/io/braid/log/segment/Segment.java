@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but
@@ -32,6 +33,8 @@ import java.util.OptionalInt;
  * thread, only sets the index and renames the file.
  */
 public final class Segment {
+    private static final int MAX_FAILED_MERGES = 3;
+
     private static final long NO_CRC = -1;
 
     private final int ordinal;
@@ -58,6 +61,8 @@ public final class Segment {
 
     /** Whether a merge found the segment corrupt. Set by the shard thread. */
     private volatile boolean corrupt;
+
+    private final AtomicInteger failedMerges = new AtomicInteger();
 
     /** The CRC32C of a sealed segment's verified file, or {@link #NO_CRC} until it is first needed. */
     private volatile long fileCrc = NO_CRC;
@@ -202,12 +207,21 @@ public final class Segment {
 
     /** Marks the segment as corrupt. Must be called on the shard thread. */
     public void onCorrupt() {
+        failedMerges.incrementAndGet();
         corrupt = true;
     }
 
-    /** Allows merges again, after the file was found intact. Any thread. */
-    public void onRepaired() {
-        corrupt = false;
+    /**
+     * Allows merges again, after the file was found intact. Without a repair, a merge may have read it before an earlier one, or got
+     * a wrong byte once. It may also fail for a cause that no check finds, so it gets few attempts. Any thread.
+     */
+    public void onIntact(boolean repaired) {
+        if (repaired) {
+            failedMerges.set(0);
+        }
+        if (failedMerges.get() < MAX_FAILED_MERGES) {
+            corrupt = false;
+        }
     }
 
     /** Returns whether the file is known to lack entries. Any thread. */
