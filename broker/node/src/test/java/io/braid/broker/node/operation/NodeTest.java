@@ -175,7 +175,11 @@ class NodeTest {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             create(node, "warm", 1);
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(data.resolve("held-shards")));
+            // The first version of the file lists no shard.
+            Path held = data.resolve("held-shards");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.exists(held) && Files.readString(held).contains("shards=0"));
             Set<Path> files = files();
             create(node, "million", 1_000_000);
             assertThat(files()).isEqualTo(files);
