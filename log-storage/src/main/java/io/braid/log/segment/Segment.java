@@ -212,8 +212,8 @@ public final class Segment {
     }
 
     /**
-     * Allows merges again, after the file was found intact. Without a repair, a merge may have read it before an earlier one, or got
-     * a wrong byte once. It may also fail for a cause that no check finds, so it gets few attempts. Any thread.
+     * Allows merges again, after the file was found intact. A failed merge may have read the file before its repair, or
+     * received a wrong byte once. It may also have a cause that no check finds, so an unrepaired file gets few attempts. Any thread.
      */
     public void onIntact(boolean repaired) {
         if (repaired) {
